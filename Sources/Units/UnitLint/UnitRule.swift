@@ -29,25 +29,11 @@ struct UnitRule: Sendable {
   let splits: [Rule]
   let traits: [Trait]
   let check: Check
-  /// Texts like those of the manual that look alike and are right: the tests hold that the rule
-  /// stays silent.
-  var nearMisses: [String] { makeNearMisses() }
-  /// Further texts that the rule finds something in.
-  var fires: [String] { makeFires() }
-  // Only tests ask for these texts, some of which are long.
-  private let makeNearMisses: @Sendable () -> [String]
-  private let makeFires: @Sendable () -> [String]
 
-  init(
-    _ rule: Rule, splits: [Rule] = [], traits: [Trait] = [],
-    nearMisses: @autoclosure @escaping @Sendable () -> [String] = [],
-    fires: @autoclosure @escaping @Sendable () -> [String] = [], _ check: Check
-  ) {
+  init(_ rule: Rule, splits: [Rule] = [], traits: [Trait] = [], _ check: Check) {
     self.rule = rule
     self.splits = splits
     self.traits = traits
-    makeNearMisses = nearMisses
-    makeFires = fires
     self.check = check
   }
 }

@@ -68,7 +68,10 @@ import UnitGraphs
   @Test func `systemd complains of nothing new`() throws {
     var fixed = 0
     let examples: [(Rule, String)] = UnitLintRules.all.map { ($0, $0.example) }
-    let others: [(Rule, String)] = UnitLintRules.rules.flatMap { one in one.fires.map { (one.rule, $0) } }
+    let others: [(Rule, String)] = try RuleFixture.all.flatMap { fixture in
+      let rule = try #require(UnitLintRules.all.first { $0.code.description == fixture.code })
+      return fixture.fires.map { (rule, $0) }
+    }
     for (rule, text) in examples + others.filter({ $0.1.utf8.count < 200 }) {
       let before = LintHarness.entries(text)
       let settled = settle(before)

@@ -21,7 +21,7 @@ import UnitGraphs
     for rule in UnitLintRules.all where ["SY", "EX", "EN", "SE"].contains(rule.code.family) {
       let code = rule.code.description
       // What is too long to print stands in full among the texts that fire.
-      let whole = UnitLintRules.byCode[rule.code]?.entry.fires.first ?? ""
+      let whole = RuleFixture.named(code).fires.first ?? ""
       let complaints = try Self.verify(rule.example.contains("…") ? whole : rule.example)
       let isRejected = rule.code.family == "SY" && rule.severity == .error || Self.told.contains(code)
       #expect(complaints.isEmpty != isRejected, "\(code): \(complaints)")

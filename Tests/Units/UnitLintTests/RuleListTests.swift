@@ -97,7 +97,7 @@ private enum RuleListPage {
 
   /// The best fix that the rule's example and the texts that it fires on get.
   private static func fix(of rule: Rule) -> String {
-    let texts = [rule.example] + UnitLintRules.rules.filter { $0.rule.code == rule.code }.flatMap(\.fires)
+    let texts = [rule.example] + RuleFixture.named(rule.code.description).fires
     let fixes = texts.flatMap { findings(in: $0, of: rule) }.filter {
       $0.code == rule.code
     }.compactMap(

@@ -29,16 +29,15 @@ import UnitGraphs
     #expect(
       !LintHarness.lint(rule.instead, settings).contains { $0.code == rule.code },
       "\(code) finds something in what should be")
-    for entry in UnitLintRules.rules where entry.rule.code == rule.code {
-      for text in entry.fires {
-        #expect(
-          LintHarness.lint(text, settings).contains { $0.code == rule.code },
-          "\(code) misses \(text.prefix(200))")
-      }
-      for text in entry.nearMisses {
-        let false_ = LintHarness.lint(text, settings).filter { $0.code == rule.code }
-        #expect(false_.isEmpty, "\(code) finds \(false_.map(\.message)) in \(text)")
-      }
+    let fixture = RuleFixture.named(code)
+    for text in fixture.fires {
+      #expect(
+        LintHarness.lint(text, settings).contains { $0.code == rule.code },
+        "\(code) misses \(text.prefix(200))")
+    }
+    for text in fixture.nearMisses {
+      let false_ = LintHarness.lint(text, settings).filter { $0.code == rule.code }
+      #expect(false_.isEmpty, "\(code) finds \(false_.map(\.message)) in \(text)")
     }
     for finding in found where finding.code == rule.code {
       #expect(finding.span != nil && finding.unit != nil)

@@ -57,14 +57,9 @@ enum DropInFiles {
 
   static let rules = [
     UnitRule(
-      orphan, splits: [absent],
-      nearMisses: [
-        "# a-b.service\n[Service]\nExecStart=/bin/a\n# a-.service.d/x.conf\n[Service]\nNice=5",
-        "# service.d/x.conf\n[Service]\nNice=5", "# getty@tty1.service.d/x.conf\n[Service]\nNice=5",
-      ], .host(checkOrphans)),
+      orphan, splits: [absent], .host(checkOrphans)),
     UnitRule(
       suffix,
-      nearMisses: ["# a.service\n[Service]\nExecStart=/bin/a\n# a.service.d/x.conf\n[Service]\nNice=5"],
       .host { context, report in
         for entry in context.set.leftOver where context.isAsked(entry.source) {
           let parts = entry.path.split(separator: "/").map(String.init)
@@ -80,10 +75,6 @@ enum DropInFiles {
       }),
     UnitRule(
       hidden,
-      nearMisses: [
-        "# a.service\n[Service]\nExecStart=/bin/a\n# a.service.d/1.conf\n[Service]\nNice=5\n"
-          + "# service.d/2.conf\n[Service]\nNice=5"
-      ],
       .host { context, report in
         for file in context.set.hidden where file.path.contains("/") && context.isAsked(file.winner) {
           let folder = file.winnerPath.split(separator: "/").first.map(String.init) ?? file.winnerPath
@@ -97,10 +88,6 @@ enum DropInFiles {
       }),
     UnitRule(
       shadow,
-      nearMisses: [
-        "# /etc/systemd/system/a.service\n[Service]\nExecStart=/bin/a\n"
-          + "# /usr/lib/systemd/system/b.service\n[Service]\nExecStart=/bin/b"
-      ],
       .host { context, report in
         for file in context.set.hidden where !file.path.contains("/") && context.isAsked(file.winner) {
           report.add(
@@ -113,10 +100,6 @@ enum DropInFiles {
       }),
     UnitRule(
       number,
-      nearMisses: [
-        "# a.service\n[Service]\nExecStart=/bin/a\n# a.service.d/10-a.conf\n[Service]\nNice=5\n"
-          + "# a.service.d/90-b.conf\n[Service]\nNice=1"
-      ],
       .unit { item, report in
         var last: (value: Int, width: Int)?
         for fragment in item.unit.fragments where fragment.path.contains("/") {

@@ -53,16 +53,9 @@ enum DropInSettings {
   static let rules = [
     UnitRule(
       schedule, traits: [.restsOnName],
-      nearMisses: [
-        "# a.timer.d/x.conf\n[Timer]\nOnCalendar=monthly", timer + "OnBootSec=\nOnCalendar=monthly",
-      ],
-      fires: ["# fstrim.timer.d/x.conf\n[Timer]\nOnCalendar=monthly"],
       .units(having: [.onCalendar], checkSchedule)),
     UnitRule(
       reset, splits: [empty],
-      nearMisses: [
-        "# a.service\n[Service]\nExecStart=/bin/a\n# a.service.d/x.conf\n[Service]\nExecStart=\nExecStart=/bin/b"
-      ],
       .settings(of: SettingKey.dependencies + [.requiresMountsFor, .wantsMountsFor]) { item, report in
         guard let key = item.setting.key, item.setting.value.isEmpty else { return }
         // Where the unit's file is known, there is only something to remove if a line before sets it.
@@ -77,7 +70,6 @@ enum DropInSettings {
       }),
     UnitRule(
       masked,
-      nearMisses: ["# a.service\n[Service]\nExecStart=/bin/a\n# a.service.d/x.conf\n[Service]\nNice=5"],
       .host { context, report in
         for unit in context.set.units where unit.isMasked {
           guard
@@ -92,14 +84,7 @@ enum DropInSettings {
         }
       }),
     UnitRule(
-      contradiction,
-      nearMisses: [
-        "# a.service\n[Service]\nExecStart=/bin/a\nNice=1\n# a.service.d/cpu.conf\n[Service]\nNice=5",
-        "# a.service\n[Service]\nExecStart=/bin/a\n# a.service.d/a.conf\n[Service]\nEnvironment=A=1\n"
-          + "# a.service.d/b.conf\n[Service]\nEnvironment=B=1",
-        "# a.service\n[Service]\nExecStart=/bin/a\n# service.d/a.conf\n[Service]\nNice=1\n"
-          + "# a.service.d/b.conf\n[Service]\nNice=5",
-      ], .unit(checkContradiction)),
+      contradiction, .unit(checkContradiction)),
   ]
 
   @Sendable private static func checkSchedule(_ owner: UnitCase, _ report: inout Report) {

@@ -57,10 +57,6 @@ enum AssignedValues {
 
   static let expansionRule = UnitRule(
     expansion, traits: [.judgesValue],
-    nearMisses: [
-      "[Service]\nEnvironment=PRICE=5$ A=a$1 B=~ 'C=${lower}x$'\nExecStart=/bin/true",
-      "[Service]\nEnvironment=HOME=%h\nExecStart=/bin/sh -c 'echo $HOME $(date)'",
-    ],
     .settings(of: [.environment]) { item, report in
       guard item.setting.value.utf8.contains(where: { [0x24, 0x60, 0x7e].contains($0) }) else { return }
       for (word, name, value) in assignments(item.setting.value) where expects(value) {
@@ -73,11 +69,6 @@ enum AssignedValues {
 
   static let reservedRule = UnitRule(
     reserved,
-    nearMisses: [
-      "[Service]\nEnvironment=LISTEN_ADDRESS=a NOTIFY=1 NOTIFY_SOCKET= STATE_DIRECTORY=/x\nExecStart=/bin/true",
-      "[Service]\nEnvironment=CREDENTIALS_DIRECTORY=/run/a WATCHDOG_USEC=5\nExecStart=/bin/true",
-    ],
-    fires: ["[Service]\nLoadCredential=a:/a\nEnvironment=CREDENTIALS_DIRECTORY=/run/a\nExecStart=/bin/true"],
     .settings(of: [.environment]) { item, report in
       // An empty value keeps a program from notifying.
       for (word, name, value) in assignments(item.setting.value)
@@ -90,10 +81,6 @@ enum AssignedValues {
 
   static let separatorRule = UnitRule(
     separator,
-    nearMisses: [
-      "[Service]\nEnvironment=A=1,2 B=2;\nExecStart=/bin/true",
-      "[Service]\nEnvironment=\"A=1,\" B=2\nExecStart=/bin/true",
-    ],
     .settings(of: [.environment]) { item, report in
       let words = UnitWords.split(item.setting.value, .command).words
       for (word, next) in zip(words, words.dropFirst())
@@ -112,10 +99,6 @@ enum AssignedValues {
 
   static let repeatedRule = UnitRule(
     repeated,
-    nearMisses: [
-      "[Service]\nEnvironment=PORT=80\nEnvironment=\nEnvironment=PORT=8080\nExecStart=/bin/true",
-      "[Service]\nEnvironment=A=1 A=1\nExecStart=/bin/true",
-    ],
     .units(having: [.environment]) { item, report in
       var seen: [Substring: (value: Substring, fragment: String)] = [:]
       for index in item.unit.indices(of: .environment) {
@@ -136,7 +119,6 @@ enum AssignedValues {
 
   static let searchPathRule = UnitRule(
     searchPath, traits: [.judgesValue],
-    nearMisses: ["[Service]\nEnvironment=PATH=/a:/usr/bin LIBS=:a PYTHONPATH=%S/x\nExecStart=/bin/true"],
     .settings(of: [.environment]) { item, report in
       guard ["PATH=", "LD_PRELOAD=", "PERL5LIB="].contains(where: { item.setting.value.contains($0) }) else {
         return
@@ -170,10 +152,6 @@ enum AssignedValues {
 
   static let narrowRule = UnitRule(
     narrow,
-    nearMisses: [
-      "[Service]\nEnvironment=PATH=/a:/bin\nExecStart=/bin/true",
-      "[Service]\nEnvironment=PATH=$PATH:/a\nExecStart=/bin/true",
-    ],
     .settings(of: [.environment]) { item, report in
       guard item.setting.value.contains("PATH=") else { return }
       for (word, name, value) in assignments(item.setting.value) where name == "PATH" {

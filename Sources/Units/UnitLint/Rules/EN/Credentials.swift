@@ -37,15 +37,6 @@ enum Credentials {
 
   static let unitRule = UnitRule(
     rule,
-    nearMisses: [
-      "[Service]\nLoadCredential=key:/etc/app/a\nSetCredential=key:standard\nExecStart=/bin/serverd",
-      "[Service]\nLoadCredential=key\nExecStart=/a",
-      "[Service]\nLoadCredential=key:/run/secrets/key\nExecStart=/bin/serverd",
-    ],
-    fires: [
-      "[Service]\nLoadCredential=a/b:/etc/app/a\nExecStart=/bin/serverd",
-      "[Service]\nLoadCredential=key:/opt/known/missing\nExecStart=/a",
-    ],
     .units(having: [.loadCredential, .loadCredentialEncrypted, .setCredential, .setCredentialEncrypted]) {
       item, report in
       for keys in [
@@ -65,7 +56,7 @@ enum Credentials {
     })
 
   static let unsetRule = UnitRule(
-    unset, nearMisses: ["[Service]\nEnvironment=A=1\nUnsetEnvironment=LANG A=2\nExecStart=/bin/true"],
+    unset,
     .units(having: [.unsetEnvironment]) { item, report in
       var set: [Substring: Substring] = [:]
       for value in item.unit.values(.environment) {
@@ -82,7 +73,6 @@ enum Credentials {
 
   static let badNameRule = UnitRule(
     badName, traits: [.judgesValue, .wasWarning],
-    nearMisses: ["[Service]\nPassEnvironment=LANG LC_ALL\nUnsetEnvironment=A=1\nExecStart=/bin/true"],
     .settings(of: [.passEnvironment, .unsetEnvironment]) { item, report in
       for word in UnitWords.split(item.setting.value, .command).words
       where !word.text.utf8.contains(UInt8(ascii: ",")) {

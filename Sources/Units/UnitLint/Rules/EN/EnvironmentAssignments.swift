@@ -21,7 +21,6 @@ enum EnvironmentAssignments {
 
   static let unquotedRule = UnitRule(
     unquoted, traits: [.judgesValue, .wasWarning],
-    nearMisses: ["[Service]\nEnvironment=A=1 B=2 'C=3 4'\nExecStart=/bin/true"],
     .settings(of: [.environment]) { item, report in
       let words = UnitWords.split(item.setting.value, .command).words
       guard let first = words.firstIndex(where: { !$0.text.utf8.contains(UInt8(ascii: "=")) }) else { return }
@@ -45,7 +44,6 @@ enum EnvironmentAssignments {
 
   static let badNameRule = UnitRule(
     badName, traits: [.judgesValue, .wasWarning],
-    nearMisses: ["[Service]\nEnvironment=_A1=x.y-z\nExecStart=/bin/true"],
     .settings(of: [.environment]) { item, report in
       for word in UnitWords.split(item.setting.value, .command).words {
         guard let equals = word.text.utf8.firstIndex(of: UInt8(ascii: "=")),

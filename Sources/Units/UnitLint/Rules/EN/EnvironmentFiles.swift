@@ -47,7 +47,7 @@ enum EnvironmentFiles {
     ignoreWhen: "A shell also reads the file, or the program expands the value itself.")
 
   static let ignoredRule = UnitRule(
-    ignored, nearMisses: ["[Service]\nEnvironmentFile=/etc/app/known.env\nExecStart=/bin/true"],
+    ignored,
     .settings(of: [.environmentFile]) { item, report in
       guard let file = EnvironmentText(item) else { return }
       for line in file.lines where !VariableReference.isName(line.name.utf8) {
@@ -80,10 +80,6 @@ enum EnvironmentFiles {
 
   static let overriddenRule = UnitRule(
     overridden,
-    nearMisses: [
-      "[Service]\nEnvironment=PORT=1\nEnvironmentFile=/etc/app/known.env\nExecStart=/bin/true",
-      "[Service]\nEnvironment=OTHER=1\nEnvironmentFile=/etc/app/known.env\nExecStart=/bin/true",
-    ],
     .units(having: [.environmentFile]) { item, report in
       guard item.unit.has(.environment) else { return }
       var inFiles: [Substring: (value: String, path: String)] = [:]
@@ -106,7 +102,7 @@ enum EnvironmentFiles {
     })
 
   static let commentRule = UnitRule(
-    comment, nearMisses: ["[Service]\nEnvironmentFile=/etc/app/known.env\nExecStart=/bin/true"],
+    comment,
     .settings(of: [.environmentFile]) { item, report in
       guard let file = EnvironmentText(item) else { return }
       guard let line = file.lines.first(where: { !$0.isQuoted && $0.value.contains(" # ") }) else { return }
@@ -117,7 +113,7 @@ enum EnvironmentFiles {
     })
 
   static let severalRule = UnitRule(
-    several, nearMisses: ["[Service]\nEnvironmentFile=-/etc/my app.env\nExecStart=/bin/true"],
+    several,
     .settings(of: [.environmentFile]) { item, report in
       guard item.setting.value.contains(" /") || item.setting.value.contains(" -/") else { return }
       report.add(
@@ -127,7 +123,7 @@ enum EnvironmentFiles {
     })
 
   static let expansionRule = UnitRule(
-    expansion, nearMisses: ["[Service]\nEnvironmentFile=/etc/app/known.env\nExecStart=/bin/true"],
+    expansion,
     .settings(of: [.environmentFile]) { item, report in
       guard let file = EnvironmentText(item),
         let line = file.lines.first(where: { !$0.isSingleQuoted && AssignedValues.expects($0.source[...]) })

@@ -29,7 +29,7 @@ enum EnvironmentRules {
     ignoreWhen: "The program accepts an empty value.")
 
   static let missingFileRule = UnitRule(
-    missingFile, nearMisses: ["[Service]\nEnvironmentFile=/etc/app/known.env\nExecStart=/bin/true"],
+    missingFile,
     .unit { item, report in
       guard item.context.settings.files.isComplete else { return }
       for index in item.unit.indices(of: .environmentFile) {
@@ -49,12 +49,6 @@ enum EnvironmentRules {
 
   static let undefinedRule = UnitRule(
     undefined, splits: [optional], traits: [.missesEntry],
-    nearMisses: [
-      "[Service]\nEnvironmentFile=/etc/app/known.env\nExecStart=/bin/serverd --port ${PORT} $MAINPID",
-      "[Service]\nExecStart=/bin/sh -c 'echo $$HOME'", "[Service]\nExecStart=:/bin/serverd ${PORT}",
-      "[Service]\nEnvironmentFile=/etc/elsewhere.env\nExecStart=/bin/serverd ${PORT}",
-      "[Service]\nExecStartPre=systemctl set-environment PORT=80\nExecStart=/bin/serverd ${PORT}",
-    ],
     .unit { item, report in
       let commands: [SettingKey] = [
         .execStart, .execStartPre, .execStartPost, .execCondition, .execReload, .execStop, .execStopPost,

@@ -48,10 +48,6 @@ enum VariablesInCommands {
 
   static let optionsRule = UnitRule(
     options, traits: [.restsOnKeptWords],
-    nearMisses: [
-      "[Service]\nEnvironmentFile=/etc/app/known.env\nExecStart=/bin/mount -o ${MOUNT_OPTIONS} /a --x ${ARGS}",
-      "[Service]\nEnvironmentFile=/etc/app/known.env\nExecStart=/bin/sh -c 'a ${OPTIONS}' \"${ARGS}\"",
-    ],
     .command { item, report in
       guard item.isMain, item.unit.has(.environmentFile), !item.command.expandsNoVariables,
         item.script == nil,
@@ -75,12 +71,6 @@ enum VariablesInCommands {
 
   static let splittingRule = UnitRule(
     splitting,
-    nearMisses: [
-      "[Service]\nEnvironment=\"OPTS=--a --b\"\nExecStart=/bin/serverd $OPTS",
-      "[Service]\nEnvironment=\"NAME=My App\"\nExecStart=/bin/serverd --name ${NAME}",
-      "[Service]\nEnvironment=\"OPTS=--a --b\"\nExecStart=/bin/sh -c 'serverd ${OPTS}'",
-    ],
-    fires: ["[Service]\nEnvironment=\"NAME=My App\"\nExecStart=/bin/serverd --name $NAME"],
     .units(having: [.environment]) { item, report in
       guard item.unit.value(.environmentFile) == nil else { return }
       var values: [Substring: Substring] = [:]
@@ -118,12 +108,6 @@ enum VariablesInCommands {
 
   static let loginRule = UnitRule(
     login, traits: [.misses(.user)],
-    nearMisses: [
-      "[Service]\nUser=app\nExecStart=/bin/serverd ${HOME}",
-      "[Service]\nEnvironment=HOME=/x\nExecStart=/bin/serverd ${HOME}",
-      "[Service]\nExecStart=/bin/serverd $HOME\n[Install]\nWantedBy=default.target",
-      "[Service]\nEnvironmentFile=/x\nExecStart=/bin/a ${USER}",
-    ],
     .units(having: [.execStart, .execStartPre, .execStartPost, .execStop, .execReload]) { item, report in
       guard item.unit.value(.user) == nil, !item.unit.flag(.dynamicUser, false), !item.unit.has(.pamName),
         !isOfUser(item.unit), !item.context.isUser
@@ -154,11 +138,6 @@ enum VariablesInCommands {
 
   static let credentialsRule = UnitRule(
     credentials,
-    nearMisses: [
-      "[Service]\nSetCredential=a:b\nExecStart=/bin/a %d/a",
-      "[Service]\nImportCredential=a.*\nExecStart=/bin/a ${CREDENTIALS_DIRECTORY}/a",
-      "[Service]\nExecStart=/bin/a %%d",
-    ],
     .command { item, report in
       let keys: [SettingKey] = [
         .loadCredential, .loadCredentialEncrypted, .setCredential, .setCredentialEncrypted, .importCredential,
@@ -181,10 +160,6 @@ enum VariablesInCommands {
 
   static let severalRule = UnitRule(
     several,
-    nearMisses: [
-      "[Service]\nStateDirectory=app\nExecStart=/bin/a ${STATE_DIRECTORY}/db",
-      "[Service]\nStateDirectory=a b\nExecStart=/bin/a --dirs ${STATE_DIRECTORY}",
-    ],
     .command { item, report in
       for word in item.arguments where word.text.contains("_DIRECTORY}/") {
         for (name, key) in directories where word.text.contains("${\(name)}/") {

@@ -15,15 +15,6 @@ enum VariablesInWords {
 
   static let unitRule = UnitRule(
     rule,
-    nearMisses: [
-      "[Service]\nEnvironment=A=1\nExecStart=/bin/serverd $A --a=$$A '--b=$A' --c=$OTHER --d=${A}",
-      "[Service]\nEnvironment=A=1\nExecStart=/bin/sh -c /bin/$A",
-      "[Service]\nEnvironmentFile=/a\nExecStartPre=/usr/bin/ssh host ls /$A\nExecStart=/bin/serverd --hash=$2$10",
-    ],
-    fires: [
-      "[Service]\nEnvironment=A=1 B=2\nExecStart=/bin/chown $A:$B /srv",
-      "[Service]\nUser=a\nExecStart=/a $HOME/b",
-    ],
     .command { item, report in
       guard item.setting.setting.value.utf8.contains(UInt8(ascii: "$")), !item.command.expandsNoVariables,
         !item.command.runsInShell, item.program != "ssh", !item.hasArgument("-c"), item.script == nil

@@ -17,11 +17,6 @@ enum BashWords {
 
   static let unitRule: UnitRule = UnitRule(
     rule, traits: [.restsOnKeptWords],
-    nearMisses: [
-      "[Service]\nExecStart=/bin/bash -c 'source /etc/a'",
-      "[Service]\nExecStart=/usr/bin/docker exec a sh -c 'source /etc/a'",
-    ],
-    fires: ["[Service]\nExecStart=/usr/bin/env A=1 sh -ec 'source /etc/a'"],
     .command { item, report in
       guard let script = scriptOfSh(item), !item.unit.has(.rootDirectory), !item.unit.has(.rootImage),
         let (word, portable) = firstWord(in: code(of: script.text))

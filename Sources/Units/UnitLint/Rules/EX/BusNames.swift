@@ -25,7 +25,6 @@ enum BusNames {
 
   static let unitRule = UnitRule(
     rule, traits: [.misses(.busName)],
-    nearMisses: ["[Service]\nBusName=org.example.App\nExecStart=/bin/serverd"],
     .units(having: [.type]) { item, report in
       guard let index = item.unit.index(of: .type), item.unit.settings[index].value == "dbus",
         item.unit.name.type == .service, item.unit.value(.busName) == nil
@@ -37,9 +36,6 @@ enum BusNames {
 
   static let sharedRule = UnitRule(
     shared,
-    nearMisses: [
-      "# a.service\n[Unit]\nConflicts=b.service\n[Service]\nBusName=org.a\nExecStart=/a\n# b.service\n[Service]\nBusName=org.a\nExecStart=/b"
-    ],
     .host { context, report in
       var owners: [String: LoadedUnit] = [:]
       for unit in context.set.units

@@ -60,8 +60,6 @@ enum CommandForms {
 
   static let tooLongRule = UnitRule(
     tooLong,
-    nearMisses: ["[Service]\nExecStart=/bin/serverd --config=" + String(repeating: "a", count: 70_000)],
-    fires: ["[Service]\nExecStart=/bin/serverd --config=" + String(repeating: "a", count: 140_000)],
     .command { item, report in
       guard let word = item.arguments.first(where: { $0.text.utf8.count >= 131_072 }) else { return }
       report.add(
@@ -72,10 +70,6 @@ enum CommandForms {
 
   static let severalRule = UnitRule(
     several, traits: [.misses(.type)],
-    nearMisses: [
-      "[Service]\nType=oneshot\nExecStart=/bin/a ; /bin/b",
-      "[Service]\nExecStartPre=/bin/a ; /bin/b\nExecStart=/bin/c ';' d",
-    ],
     .command { item, report in
       guard item.isMain, !item.isLast, item.unit.value(.type) != "oneshot" else { return }
       report.add(
@@ -86,12 +80,6 @@ enum CommandForms {
 
   static let quotedRule = UnitRule(
     quoted,
-    nearMisses: [
-      "[Service]\nExecStart=\"/opt/My App/serverd\" --port 80",
-      "[Service]\nExecStart=\"/bin/serverd\" \"a b\"",
-      "[Service]\nExecStart=\"/opt/My App/My Server\"",
-    ],
-    fires: ["[Service]\nExecStart=\"serverd run\""],
     .command { item, report in
       let program = item.command.program
       // An absolute path may have spaces.
@@ -106,16 +94,13 @@ enum CommandForms {
 
   static let builtinRule = UnitRule(
     builtin,
-    nearMisses: [
-      "[Service]\nExecStart=/bin/sh -c 'cd /srv && exec ./a'", "[Service]\nExecStart=/usr/bin/test -e /x",
-    ],
     .command { item, report in
       guard let advice = builtins[item.command.program] else { return }
       report.add(item.atProgram(builtin, "'\(item.command.program)' is a shell builtin", help: advice))
     })
 
   static let assignmentRule = UnitRule(
-    assignment, nearMisses: ["[Service]\nExecStart=/usr/bin/env PORT=80 /bin/serverd"],
+    assignment,
     .command { item, report in
       let program = item.command.program
       guard let equals = program.utf8.firstIndex(of: UInt8(ascii: "=")),
@@ -128,7 +113,7 @@ enum CommandForms {
     })
 
   static let prefixesRule = UnitRule(
-    prefixes, nearMisses: ["[Service]\nExecStart=-!!/bin/a", "[Service]\nExecStart=-@:+/bin/a b"],
+    prefixes,
     .command { item, report in
       let marks = Array(item.command.prefixes.utf8)
       guard marks.count > 1 else { return }
@@ -146,7 +131,7 @@ enum CommandForms {
     })
 
   static let zerothRule = UnitRule(
-    zeroth, nearMisses: ["[Service]\nExecStart=@/bin/serverd serverd", "[Service]\nExecStart=-/bin/serverd"],
+    zeroth,
     .command { item, report in
       guard item.command.prefixes.utf8.contains(UInt8(ascii: "@")), item.arguments.isEmpty else { return }
       report.add(

@@ -17,7 +17,7 @@ enum CommandPaths {
     instead: "[Service]\nExecStart=/opt/app/server --port 80")
 
   static let unitRule = UnitRule(
-    rule, traits: [.judgesValue], nearMisses: ["[Service]\nExecStart=-!/bin/true\nExecStop=kill $MAINPID"],
+    rule, traits: [.judgesValue],
     .values(of: [.exec]) { item, report in
       guard !item.setting.value.isEmpty else { return }
       let value = item.setting.value.utf8
@@ -48,8 +48,6 @@ enum CommandPaths {
 
   static let misspeltRule = UnitRule(
     misspelt, traits: [.restsOnKeptWords],
-    nearMisses: ["[Service]\nExecStartPre=/user/app/setup\nExecStart=/usr/lib64/a\nExecStop=/usr/shared/b"],
-    fires: ["[Service]\nExecStart=/usr/usr/share/a", "[Service]\nExecStart=/usr/libecec/a"],
     .command { item, report in
       let program = item.command.program
       guard program.hasPrefix("/u"), !program.isBelow("/usr/bin") else { return }

@@ -25,9 +25,6 @@ enum InlineScripts {
 
   static let asFileRule = UnitRule(
     asFile, traits: [.restsOnKeptWords],
-    nearMisses: [
-      "[Service]\nExecStart=/bin/sh '/opt/My App/run' 'a b'", "[Service]\nExecStart=/bin/sh '%h/run - it.sh'",
-    ],
     .command { item, report in
       guard CommandCase.shells.contains(item.program), let word = item.arguments.first, word.isQuoted,
         !word.text.hasPrefix("-"), isCommandLine(word.text)
@@ -41,10 +38,6 @@ enum InlineScripts {
 
   static let suicideRule = UnitRule(
     suicide, traits: [.restsOnKeptWords],
-    nearMisses: [
-      "[Service]\nExecStart=/a\nExecStop=/bin/sh -c 'pkill -f \"a|b\" >/dev/null 2>&1; '",
-      "[Service]\nExecStart=/a\nExecStop=/bin/sh -c 'pkill -f ^/bin/worker; pkill -x -f a; pkill worker; sleep 1'",
-    ],
     .command { item, report in
       guard let script = item.script?.word, script.text.contains("pkill"), !script.text.contains("trap ")
       else { return }

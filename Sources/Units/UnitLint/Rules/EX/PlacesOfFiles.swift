@@ -49,13 +49,6 @@ enum PlacesOfFiles {
 
   static let otherRule = UnitRule(
     other,
-    nearMisses: [
-      "[Service]\nType=forking\nPIDFile=/run/a.pid\nExecStart=/a --pid-file=/var/run//a.pid",
-      "[Service]\nType=forking\nPIDFile=/run/a.pid\nExecStart=/a --pid-file=%t/a.pid",
-      "[Service]\nType=forking\nPIDFile=/run/a/a.pid\nExecStart=/a --pid /run/a",
-      "[Service]\nType=forking\nPIDFile=/run/a.pid\nExecStart=/a --pidfile /run/b.pid --child-pidfile /run/a.pid",
-      "[Service]\nType=forking\nPIDFile=/srv/jail/run/a.pid\nExecStart=/a --pid-file=/run/a.pid",
-    ],
     .command { item, report in
       guard item.isMain, let expected = item.unit.value(.pidFile), item.unit.value(.type) == "forking" else {
         return
@@ -76,10 +69,6 @@ enum PlacesOfFiles {
 
   static let varRunRule = UnitRule(
     varRun,
-    nearMisses: [
-      "[Service]\nExecStart=/bin/appd --root /srv/var/run/x\nPIDFile=/run/a.pid",
-      "[Unit]\nDescription=was in /var/run/x\n[Service]\nExecStart=/a",
-    ],
     .setting { item, report in
       guard let kind = item.setting.kind, kind != .string, kind != .url, kind != .condition,
         item.setting.value.contains("/var/run/")
@@ -105,9 +94,6 @@ enum PlacesOfFiles {
 
   static let unusedRule = UnitRule(
     unused,
-    nearMisses: [
-      "[Service]\nType=forking\nPIDFile=/run/a.pid\nExecStart=/a", "[Service]\nPIDFile=\nExecStart=/a",
-    ],
     .units(having: [.pidFile]) { item, report in
       guard let index = item.unit.index(of: .pidFile), item.unit.name.type == .service,
         item.unit.value(.type) != "forking", item.unit.hasFile
@@ -121,11 +107,6 @@ enum PlacesOfFiles {
 
   static let exposedRule = UnitRule(
     exposed,
-    nearMisses: [
-      "[Service]\nType=forking\nPIDFile=/run/tmp/a.pid\nExecStart=/a",
-      "[Service]\nPrivateTmp=yes\nPIDFile=/var/tmp/a.pid\nExecStart=/a",
-      "[Service]\nUser=app\nPIDFile=/home/app/a.pid\nExecStart=/a",
-    ],
     .settings(of: [.pidFile]) { item, report in
       if let user = item.unit.value(.user), item.setting.value.isBelow("/home/" + user) { return }
       let folders = ["/home", "/dev/shm"] + (item.owner.isOn(.privateTmp) ? [] : ["/tmp", "/var/tmp"])
@@ -138,11 +119,6 @@ enum PlacesOfFiles {
 
   static let noFolderRule = UnitRule(
     noFolder, traits: [.misses(.runtimeDirectory)],
-    nearMisses: [
-      "[Service]\nType=forking\nUser=root\nPIDFile=/run/app/a.pid\nExecStart=/a",
-      "[Service]\nType=forking\nUser=app\nPIDFile=/run/known/a.pid\nExecStart=/a",
-      "[Service]\nType=forking\nUser=app\nRuntimeDirectory=app/x\nPIDFile=/run/app/x/a.pid\nExecStart=/a",
-    ],
     .units(having: [.pidFile]) { item, report in
       guard let index = item.unit.index(of: .pidFile), case .named = item.account else { return }
       let parts = item.unit.settings[index].value.split(separator: "/")

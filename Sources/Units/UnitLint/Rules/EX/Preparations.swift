@@ -71,7 +71,6 @@ enum Preparations {
 
   static let sleepRule = UnitRule(
     sleep,
-    nearMisses: ["[Service]\nExecStart=/bin/sleep 30", "[Service]\nExecStart=/a\nExecStop=/bin/sleep 1"],
     .command { item, report in
       guard item.program == "sleep", item.key == .execStartPre || item.key == .execStartPost,
         item.unit.name.type == .service
@@ -84,10 +83,6 @@ enum Preparations {
 
   static let directoryRule = UnitRule(
     directory, splits: [forbidden, confined], traits: [.missesEntry],
-    nearMisses: [
-      "[Service]\nExecStartPre=/bin/mkdir -p /srv/app\nExecStart=/a",
-      "[Service]\nUser=app\nExecStartPre=/bin/mkdir -p /var/lib/app/x\nStateDirectory=app\nExecStart=/a",
-    ],
     .command { item, report in
       guard item.key == .execStartPre, item.program == "mkdir" || item.program == "install",
         item.program == "mkdir" || item.hasArgument("-d", "--directory")
@@ -129,11 +124,6 @@ enum Preparations {
 
   static let removalRule = UnitRule(
     removal,
-    nearMisses: [
-      "[Service]\nExecStartPre=/bin/rm -f ${CACHE}/x\nExecStart=/a",
-      "[Service]\nExecStartPre=/bin/rm -rf /srv/${X}\nExecStart=/a",
-      "[Service]\nCacheDirectory=a\nExecStartPre=/bin/rm -rf ${CACHE_DIRECTORY}/x\nExecStart=/a",
-    ],
     .command { item, report in
       guard item.program == "rm",
         item.arguments.contains(where: { isRecursive($0.text) }),
@@ -154,9 +144,6 @@ enum Preparations {
 
   static let filesRule = UnitRule(
     files,
-    nearMisses: [
-      "[Service]\nLimitNOFILE=65536\nExecStart=/a", "[Service]\nLimitNPROC=infinity\nExecStart=/a",
-    ],
     .settings(of: [.limitNOFILE]) { item, report in
       let soft = item.setting.value.prefix { $0 != ":" }
       guard soft == "infinity" else { return }
@@ -168,11 +155,6 @@ enum Preparations {
 
   static let lookupRule = UnitRule(
     lookup,
-    nearMisses: [
-      "[Service]\nEnvironment=PATH=/opt/bin\nExecStart=/opt/bin/a",
-      "[Service]\nEnvironment=A=1\nExecStart=serverd",
-      "[Service]\nEnvironment=PATH=/opt/bin\nExecSearchPath=/opt/bin\nExecStart=serverd",
-    ],
     .command { item, report in
       guard item.isMain, !item.command.program.isEmpty,
         !item.command.program.utf8.contains(UInt8(ascii: "/")),

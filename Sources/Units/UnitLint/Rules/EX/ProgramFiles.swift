@@ -37,12 +37,6 @@ enum ProgramFiles {
 
   static let missingRule = UnitRule(
     missing, splits: [conditional],
-    nearMisses: [
-      "[Service]\nExecStart=-/opt/known/missing", "[Service]\nExecStart=/opt/never/looked/at",
-      "[Unit]\nConditionFileIsExecutable=/opt/known/missing\n[Service]\nExecStart=/opt/known/missing",
-      "# opt-known.mount\n[Mount]\nWhat=/dev/sda1\nWhere=/opt/known\n# a.service\n[Service]\nExecStart=/opt/known/missing",
-      "[Service]\nExecStart=known-tool",
-    ],
     .command { item, report in
       guard !item.command.ignoresFailure else { return }
       let files = item.setting.context.settings.files
@@ -61,9 +55,6 @@ enum ProgramFiles {
 
   static let notExecutableRule = UnitRule(
     notExecutable,
-    nearMisses: [
-      "[Service]\nExecStart=/opt/known/server", "[Service]\nExecStart=/bin/sh /opt/known/plain.txt",
-    ],
     .command { item, report in
       guard let (path, file) = item.programFile, file.kind != .other,
         file.kind == .directory || file.mode & 0o111 == 0
@@ -77,7 +68,6 @@ enum ProgramFiles {
 
   static let interpreterRule = UnitRule(
     interpreter,
-    nearMisses: ["[Service]\nExecStart=/opt/known/script.sh", "[Service]\nExecStart=-/opt/known/lonely.sh"],
     .command { item, report in
       guard let (path, file) = item.programFile, let interpreter = file.interpreter,
         !item.command.ignoresFailure, item.setting.context.settings.files.isMissing(interpreter),

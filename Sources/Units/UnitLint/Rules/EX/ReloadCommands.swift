@@ -17,11 +17,6 @@ enum ReloadCommands {
 
   static let unitRule = UnitRule(
     rule,
-    nearMisses: [
-      "[Service]\nExecStart=/a\nExecReload=/bin/kill $MAINPID\nRestart=always",
-      "# a.service\n[Service]\nExecStart=/a\nExecReload=/bin/systemctl restart b.service",
-    ],
-    fires: ["# a.service\n[Service]\nExecStart=/a\nExecReload=/bin/systemctl restart a"],
     .command { item, report in
       guard item.key == .execReload, item.unit.hasFile, !item.unit.has(.restartForceExitStatus) else {
         return

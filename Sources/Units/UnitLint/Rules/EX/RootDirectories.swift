@@ -26,10 +26,6 @@ enum RootDirectories {
 
   static let twiceRule = UnitRule(
     twice,
-    nearMisses: [
-      "[Service]\nRootDirectory=/srv/jail\nMountAPIVFS=yes\nExecStart=/srv/jailer/x",
-      "[Service]\nRootDirectory=/\nExecStart=/bin/x",
-    ],
     .units(having: [.rootDirectory]) { item, report in
       guard let root = item.unit.value(.rootDirectory), root.utf8.count > 1,
         root.utf8.first == UInt8(ascii: "/")
@@ -53,10 +49,6 @@ enum RootDirectories {
 
   static let bareRule = UnitRule(
     bare, traits: [.misses(.mountAPIVFS)],
-    nearMisses: [
-      "[Service]\nRootDirectory=/srv/jail\nBindReadOnlyPaths=/dev/log\nExecStart=/a",
-      "[Service]\nRootDirectory=/\nExecStart=/a",
-    ],
     .units(having: [.rootDirectory]) { item, report in
       guard let index = item.unit.index(of: .rootDirectory), item.unit.settings[index].value != "/",
         !item.unit.has(.mountAPIVFS), !item.unit.has(.bindPaths), !item.unit.has(.bindReadOnlyPaths),

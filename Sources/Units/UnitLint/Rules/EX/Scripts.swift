@@ -48,13 +48,6 @@ enum Scripts {
 
   static let variableRule = UnitRule(
     variable,
-    nearMisses: [
-      "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'for i in a b; do echo $i $${i}; done'",
-      "[Service]\nExecStart=/bin/sh -c 'export PATH=/opt/bin:${PATH}; serverd'",
-      "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'echo a role=${role} b{role=${role}} ${role}'",
-      "[Service]\nType=oneshot\nEnvironment=D=/srv\nExecStart=/bin/sh -c 'mkdir ${D}/x'",
-      "[Service]\nType=oneshot\nExecStart=:/bin/sh -c 'for i in a b; do mkdir /srv/${i}; done'",
-    ],
     .command { item, report in
       guard !item.command.expandsNoVariables, let (_, script) = item.script else { return }
       for reference in VariableReference.all(in: script.text) where isLost(reference, in: script.text) {
@@ -85,10 +78,6 @@ enum Scripts {
 
   static let wordsRule = UnitRule(
     words,
-    nearMisses: [
-      "[Service]\nExecStart=/bin/sh -c 'echo $0' a", "[Service]\nExecStart=/bin/sh -c ${SCRIPT} a b",
-      "[Service]\nExecStart=/bin/bash -lc \"a b\"", "[Service]\nExecStart=/bin/sh -c /srv/run.sh",
-    ],
     .command { item, report in
       guard let (index, script) = item.script, !script.isQuoted, index + 1 < item.arguments.count,
         script.text.utf8.first != UInt8(ascii: "$"), let last = item.arguments.last
@@ -105,11 +94,6 @@ enum Scripts {
 
   static let backgroundRule = UnitRule(
     background, traits: [.misses(.type)],
-    nearMisses: [
-      "[Service]\nType=forking\nExecStart=/bin/sh -c '/bin/serverd &'",
-      "[Service]\nExecStart=/bin/sh -c 'a & b & wait'",
-      "[Service]\nExecStart=/bin/sh -c 'true &&'",
-    ],
     .command { item, report in
       guard item.isMain, ServiceTypes.isForeground(item.unit), !item.unit.flag(.remainAfterExit, false),
         let (_, script) = item.script
@@ -124,15 +108,6 @@ enum Scripts {
 
   static let relativeRule = UnitRule(
     relative, traits: [.misses(.workingDirectory)],
-    nearMisses: [
-      "[Service]\nWorkingDirectory=/srv\nExecStart=/usr/bin/node app.js",
-      "[Service]\nExecStart=/usr/bin/python3 -m app.py",
-      "[Service]\nExecStart=/bin/sh -euc 'exec /srv/job.py'",
-      "[Service]\nEnvironment=TOP=/srv\nExecStart=/usr/bin/python3 ${TOP}/app.py\nExecStop=/bin/sh %S/stop.sh",
-      "[Service]\nExecStart=/usr/bin/python3 /srv/app.py x.py",
-      "[Service]\nExecStart=/usr/bin/java -jar /srv/app.jar",
-    ],
-    fires: ["# job@.service\n[Service]\nExecStart=/usr/bin/python3 %i.py"],
     .command { item, report in
       guard item.unit.value(.workingDirectory) == nil, !item.unit.has(.rootDirectory),
         !item.unit.has(.rootImage),
@@ -156,12 +131,6 @@ enum Scripts {
 
   static let pipelineRule = UnitRule(
     pipeline, traits: [.restsOnKeptWords],
-    nearMisses: [
-      "[Service]\nExecStart=/bin/sh -c 'set -o pipefail; a | tee b'",
-      "[Service]\nExecStart=/bin/sh -c 'a || logger b'",
-      "[Service]\nExecStart=/bin/sh -c 'for i in $(a | grep b); do c; done'",
-      "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'a | sort'",
-    ],
     .command { item, report in
       guard item.isMain, let (_, script) = item.script, !script.text.contains("pipefail"),
         let bar = script.text.utf8.lastIndex(of: UInt8(ascii: "|"))

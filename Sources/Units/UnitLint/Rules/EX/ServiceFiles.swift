@@ -36,11 +36,6 @@ enum ServiceFiles {
 
   static let logRule = UnitRule(
     log, traits: [.restsOnKeptWords],
-    nearMisses: [
-      "[Service]\nType=oneshot\nExecStart=/bin/a\nStandardOutput=file:/etc/a.conf",
-      "[Service]\nExecStart=/bin/a\nRestart=always\nStandardOutput=file:/dev/kmsg",
-      "[Service]\nExecStartPre=/bin/rm -f /a.log\nExecStart=/bin/a\nRestart=always\nStandardOutput=file:/a.log",
-    ],
     .settings(of: [.standardOutput, .standardError]) { item, report in
       let value = item.setting.value
       guard value.hasPrefix("file:"), value.contains("log"), !value.hasPrefix("file:/dev/"),
@@ -58,11 +53,6 @@ enum ServiceFiles {
 
   static let directoryRule = UnitRule(
     directory,
-    nearMisses: [
-      "# a@.service\n[Service]\nRuntimeDirectory=a\nRuntimeDirectoryPreserve=yes\nExecStart=/bin/a /run/a/%i",
-      pair("Conflicts=b.service\nAfter=b.service"), pair(""),
-    ],
-    fires: [pair("Wants=b.service\nAfter=b.service")],
     .units(having: [.runtimeDirectory]) { item, report in
       for (setting, name) in deletedDirectories(item) {
         let isTemplate = item.unit.name.isTemplate
@@ -78,15 +68,6 @@ enum ServiceFiles {
 
   static let repeatedRule = UnitRule(
     repeated,
-    nearMisses: [
-      "[Service]\nExecStartPre=-/bin/mkdir /srv/a\nExecStartPre=/bin/ln -sfn /a /b\nExecStart=/a",
-      "[Service]\nExecStartPre=/bin/ln -s /a /srv/b\nExecStart=/a\nExecStopPost=/bin/rm /srv/b",
-      "[Service]\nExecStartPre=+/bin/unlink /b\nExecStartPre=/bin/ln -s /a /b\nExecStart=/a",
-      "[Service]\nDynamicUser=yes\nExecStartPre=/bin/mkdir /tmp/a\nExecStart=/a",
-      "[Service]\nRuntimeDirectory=a\nExecStartPre=/bin/mkdir /run/a/b\nExecStart=/a",
-      "[Unit]\nConditionPathExists=!/srv/a\n[Service]\nExecStartPre=/bin/mkdir /srv/a\nExecStart=/a",
-    ],
-    fires: ["[Service]\nExecStartPre=/bin/ln -s /run/a /dev/a\nExecStart=/a"],
     .command { item, report in
       guard item.key == .execStartPre, item.program == "mkdir" || item.program == "ln",
         !item.command.ignoresFailure, let path = item.arguments.last, path.text.hasPrefix("/")
@@ -100,11 +81,6 @@ enum ServiceFiles {
           repeated, "\(item.program) fails once \(path.text) exists, so the service cannot start again",
           help: item.program == "mkdir" ? "add -p" : "add -f and -n"))
     })
-
-  private static func pair(_ lines: String) -> String {
-    "# a.service\n[Unit]\n\(lines)\n[Service]\nRuntimeDirectory=app\nExecStart=/bin/a\n"
-      + "# b.service\n[Service]\nRuntimeDirectory=app\nExecStart=/bin/b"
-  }
 
   private static func deletedDirectories(_ item: UnitCase) -> [(setting: Int, word: String)] {
     guard item.unit.hasFile, !item.unit.flag(.runtimeDirectoryPreserve, false) else { return [] }

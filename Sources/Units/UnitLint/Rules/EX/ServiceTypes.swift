@@ -43,11 +43,6 @@ enum ServiceTypes {
 
   static let foregroundRule = UnitRule(
     foreground,
-    nearMisses: [
-      "[Service]\nType=forking\nExecStart=/usr/sbin/sshd",
-      "[Service]\nType=simple\nExecStart=/usr/sbin/appd --foreground",
-      "[Service]\nType=forking\nExecStart=/usr/sbin/appd -f /etc/appd.conf",
-    ],
     .command { item, report in
       guard item.isMain, item.unit.value(.type) == "forking" else { return }
       let flags = [
@@ -68,16 +63,6 @@ enum ServiceTypes {
 
   static let backgroundRule = UnitRule(
     background, traits: [.misses(.type)],
-    nearMisses: [
-      "[Service]\nType=forking\nExecStart=/usr/sbin/appd --daemonize",
-      "[Service]\nExecStart=/usr/sbin/appd --daemonize=no",
-      "[Service]\nExecStart=/usr/sbin/appd --daemonize no",
-      "[Service]\nExecStart=/usr/sbin/appd --daemonize --nofork",
-      "[Service]\nExecStart=/usr/bin/rsync --daemon --no-detach",
-      "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/usr/bin/docker compose up -d",
-      "[Service]\nExecStart=/usr/bin/docker run --name d -v /d:/d app:1 -d",
-      "[Service]\nType=notify\nNotifyAccess=all\nExecStart=/usr/bin/podman run --sdnotify=conmon -d app:1",
-    ],
     .command { item, report in
       guard item.isMain, isForeground(item.unit), !item.unit.flag(.remainAfterExit, false) else { return }
       if ["docker", "podman", "nerdctl"].contains(item.program) {
@@ -107,10 +92,6 @@ enum ServiceTypes {
 
   static let noPIDFileRule = UnitRule(
     noPIDFile, traits: [.misses(.pidFile)],
-    nearMisses: [
-      "[Service]\nType=forking\nPIDFile=/run/a.pid\nExecStart=/a",
-      "[Service]\nType=forking\nGuessMainPID=no\nExecStart=/a",
-    ],
     .units(having: [.type]) { item, report in
       guard item.unit.value(.type) == "forking", let index = item.unit.index(of: .type),
         !item.unit.has(.pidFile),
@@ -124,12 +105,6 @@ enum ServiceTypes {
 
   static let notifyingChildRule = UnitRule(
     notifyingChild, traits: [.misses(.notifyAccess)],
-    nearMisses: [
-      "[Service]\nType=notify\nExecStart=/bin/sh -c 'exec /bin/serverd'",
-      "[Service]\nType=notify\nExecStart=/bin/sh -c '/bin/serverd --x'",
-      "[Service]\nType=notify\nNotifyAccess=all\nExecStart=/bin/sh -c 'a; /bin/serverd'",
-      "[Service]\nType=exec\nExecStart=/bin/sh -c 'a; /bin/serverd'",
-    ],
     .command { item, report in
       guard item.isMain, let index = item.unit.index(of: .type),
         ["notify", "notify-reload"].contains(item.unit.settings[index].value),

@@ -31,12 +31,6 @@ enum ShellSyntax {
 
   static let unitRule = UnitRule(
     rule, traits: [.restsOnKeptWords],
-    nearMisses: [
-      "[Service]\nExecStart=/bin/expr 1 '>' 2", "[Service]\nExecStart=/bin/sh -c 'a | b && c $(d)'",
-      "[Service]\nExecStart=/bin/serverd --home '~/x' ~ a~b $$(x",
-      "[Service]\nExecStart=/usr/bin/ssh host dmesg | logger",
-    ],
-    fires: ["[Service]\nExecStart=/bin/tar -cf /srv/etc-$(hostname).tar /etc"],
     .command { item, report in
       // `_ssh` is in a masked tag of a template, such as {{ ssh_path }}.
       guard !item.command.runsInShell, !passesToShell.contains(item.program), !item.program.contains("_ssh"),
@@ -59,12 +53,6 @@ enum ShellSyntax {
 
   static let semicolonRule = UnitRule(
     semicolon,
-    nearMisses: [
-      "[Service]\nType=oneshot\nExecStart=/bin/mkdir /srv/a ; /bin/true",
-      "[Service]\nExecStart=/usr/sbin/nginx -g 'daemon off;' -x",
-      "[Service]\nExecStart=/usr/sbin/nginx -g daemon-off;",
-      "[Service]\nExecStart=/usr/bin/find /x -exec rm {} \\; -print",
-    ],
     .command { item, report in
       for (word, next) in zip(item.arguments, item.arguments.dropFirst())
       where !word.isQuoted && word.text.utf8.count > 1 && word.text.utf8.last == UInt8(ascii: ";") {
@@ -79,13 +67,6 @@ enum ShellSyntax {
 
   static let globRule = UnitRule(
     glob, traits: [.restsOnKeptWords],
-    nearMisses: [
-      "[Service]\nExecStart=/bin/sh -c 'rm /srv/cache/*.tmp'",
-      "[Service]\nExecStart=/usr/bin/find /srv -name '*.tmp'",
-      "[Service]\nExecStart=/bin/serverd --listen=*:80 --allow '/srv/*'",
-      "[Service]\nExecStart=/usr/bin/find /srv -path /srv/*/tmp",
-    ],
-    fires: ["[Service]\nExecStart=/usr/bin/find /srv/*.tmp -delete"],
     .command { item, report in
       // After its paths, find takes patterns.
       let paths =

@@ -41,10 +41,6 @@ enum StartCommands {
 
   static let severalRule = UnitRule(
     several,
-    nearMisses: [
-      "[Service]\nType=oneshot\nExecStart=/bin/a\nExecStart=/bin/b",
-      "[Service]\nExecStart=/bin/a\nExecStart=\nExecStart=/bin/b",
-    ],
     .unit { item, report in
       guard let second = item.surplusCommand, item.unit.fragment(of: second).isUnitFile else { return }
       report.add(
@@ -73,11 +69,6 @@ enum StartCommands {
 
   static let noneRule = UnitRule(
     none, traits: [.restsOnFileName(.dropIn)],
-    nearMisses: [
-      "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStop=/bin/true",
-      "# a.service.d/x.conf\n[Service]\nUser=a",
-      "# a@.service\n[Service]\nUser=a\n# a@1.service.d/x.conf\n[Service]\nExecStart=/bin/a",
-    ],
     .unit { item, report in
       let unit = item.unit
       guard unit.name.type == .service, unit.hasFile, unit.fragments.first?.isKnown == true,

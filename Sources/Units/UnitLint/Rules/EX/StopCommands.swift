@@ -68,10 +68,6 @@ enum StopCommands {
 
   static let overtakenRule = UnitRule(
     overtaken,
-    nearMisses: [
-      "[Service]\nExecStart=/a\nExecStop=/bin/kill -QUIT $MAINPID\nKillSignal=SIGQUIT",
-      "[Service]\nExecStart=/a\nExecStop=/bin/kill -s INT $MAINPID\nExecStop=/bin/wait-for-exit",
-    ],
     .command { item, report in
       guard item.key == .execStop, item.program == "kill", item.owner.commands(.execStop).count == 1,
         item.arguments.last?.text.contains("MAINPID") == true, item.unit.value(.killMode) != "none",
@@ -88,13 +84,6 @@ enum StopCommands {
 
   static let noPIDRule = UnitRule(
     noPID,
-    nearMisses: [
-      "[Service]\nExecStart=/a\nExecReload=kill -HUP ${MAINPID}",
-      "[Service]\nExecStart=/a\nExecStop=/bin/kill -s QUIT 1",
-      "[Service]\nExecStart=/a\nExecReload=/bin/kill -HUP -- $PARENT",
-      "[Service]\nExecStart=/a\nExecStop=/bin/kill --list",
-    ],
-    fires: ["[Service]\nExecStart=/a\nExecReload=/bin/kill -HUP $MAINID"],
     .command { item, report in
       guard item.program == "kill", item.key == .execReload || item.key == .execStop,
         let last = item.arguments.last
@@ -116,10 +105,6 @@ enum StopCommands {
 
   static let needlessRule = UnitRule(
     needless,
-    nearMisses: [
-      "[Service]\nExecStart=/a\nExecStop=/bin/kill -QUIT $MAINPID",
-      "[Service]\nExecStart=/a\nExecStop=/bin/flush\nExecStop=/bin/kill $MAINPID",
-    ],
     .units(having: [.execStop]) { item, report in
       let stops = item.unit.indices(of: .execStop)
       guard let index = stops.first, stops.count == 1,
@@ -142,10 +127,6 @@ enum StopCommands {
 
   static let oneshotRule = UnitRule(
     oneshot, splits: [asleep], traits: [.misses(.remainAfterExit)],
-    nearMisses: [
-      "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/a\nExecStop=/b",
-      "[Service]\nExecStart=/a\nExecStop=/b",
-    ],
     .units(having: [.execStop]) { item, report in
       guard item.unit.value(.type) == "oneshot", !item.unit.flag(.remainAfterExit, false),
         let index = item.unit.indices(of: .execStop).first
@@ -159,10 +140,6 @@ enum StopCommands {
 
   static let conditionRule = UnitRule(
     condition,
-    nearMisses: [
-      "[Service]\nExecCondition=/usr/bin/test -e /x\nExecStart=/a",
-      "[Service]\nExecStartPre=-/a\nExecStart=/a",
-    ],
     .command { item, report in
       guard item.key == .execCondition else { return }
       let script = item.script?.word.text
@@ -178,10 +155,6 @@ enum StopCommands {
 
   static let ignoredRule = UnitRule(
     ignored,
-    nearMisses: [
-      "[Service]\nExecStart=-/a\nRestart=always",
-      "[Service]\nExecStart=/a\nExecStartPre=-/b\nRestart=on-failure",
-    ],
     .command { item, report in
       guard item.isMain, item.command.ignoresFailure, item.unit.value(.type) != "oneshot",
         let restart = item.unit.value(.restart), ["on-failure", "on-abnormal", "on-abort"].contains(restart)

@@ -15,16 +15,6 @@ enum StoppedContainers {
 
   static let unitRule = UnitRule(
     rule,
-    nearMisses: [
-      "[Service]\nExecStart=/usr/bin/docker run --rm web:1 --name node\nExecStop=/usr/bin/docker stop web",
-      "[Service]\nExecStart=/usr/bin/podman run --name=web web:1\nExecStop=/usr/bin/podman stop -t 10 helper web",
-      "# web.service\n[Service]\nExecStart=/usr/bin/podman run --name %N web:1\nExecStop=/usr/bin/podman kill web",
-      "[Service]\nExecStart=/usr/bin/podman run --name web web:1\nExecStop=/usr/bin/podman stop --cidfile %t/web",
-      "[Service]\nExecStart=/usr/bin/docker run --name a a:1\nExecStop=/usr/bin/docker rm -f /a\nExecStop=/usr/bin/docker stop b",
-    ],
-    fires: [
-      "[Service]\nExecStart=/usr/bin/docker run --rm -p 80:80 $OPTIONS --name a a:1\nExecStop=/usr/bin/docker stop b"
-    ],
     .command { item, report in
       guard item.key == .execStop, let stopped = operands(item.command).last else { return }
       let started = item.owner.commands(.execStart).prefix(LintChecks.maximum).compactMap(name)

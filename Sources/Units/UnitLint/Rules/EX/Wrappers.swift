@@ -84,9 +84,6 @@ enum Wrappers {
 
   static let accountRule = UnitRule(
     account,
-    nearMisses: [
-      "[Service]\nUser=app\nExecStart=/bin/serverd su", "[Service]\nExecStart=/bin/sh -c 'echo sudoers'",
-    ],
     .command { item, report in
       let isWrapped = wrappers.contains(item.program) && !item.arguments.isEmpty
       guard
@@ -110,11 +107,6 @@ enum Wrappers {
 
   static let systemctlRule = UnitRule(
     systemctl, splits: [ownJob],
-    nearMisses: [
-      "[Service]\nType=oneshot\nExecStart=/usr/bin/systemctl is-active a.service",
-      "[Service]\nType=oneshot\nExecStart=/bin/systemctl --no-block start a.service",
-      "[Service]\nType=oneshot\nExecStart=/bin/systemctl daemon-reload",
-    ],
     .command { item, report in
       guard item.program == "systemctl",
         !item.arguments.contains(where: { $0.text == "--no-block" || $0.text.hasPrefix("--root") }),
@@ -134,10 +126,6 @@ enum Wrappers {
 
   static let killByNameRule = UnitRule(
     killByName, splits: [killsInstances],
-    nearMisses: [
-      "[Service]\nExecStart=/bin/serverd\nExecReload=/bin/kill -HUP $MAINPID",
-      "[Service]\nExecStart=/bin/serverd\nExecStop=/usr/bin/pkill --pidfile /run/a.pid",
-    ],
     .command { item, report in
       guard item.program == "killall" || item.program == "pkill",
         !item.arguments.contains(where: { $0.text == "-F" || $0.text.hasPrefix("--pidfile") })
@@ -156,7 +144,7 @@ enum Wrappers {
     })
 
   static let initScriptRule = UnitRule(
-    initScript, nearMisses: ["[Service]\nExecStart=/usr/lib/app/init.d/run"],
+    initScript,
     .command { item, report in
       let isService = item.program == "service" && item.arguments.count > 1
       guard
@@ -171,12 +159,6 @@ enum Wrappers {
 
   static let terminalRule = UnitRule(
     terminal, splits: [colours],
-    nearMisses: [
-      "[Service]\nExecStart=/usr/bin/docker run -i app:1",
-      "[Service]\nType=forking\nExecStart=/usr/bin/podman run -d -it app:1",
-      "[Service]\nStandardInput=tty\nTTYPath=/dev/tty9\nExecStart=/usr/bin/docker run -it app:1",
-      "[Service]\nExecStart=/usr/bin/docker run app:1 prog -t x",
-    ],
     .command { item, report in
       guard ["docker", "podman", "nerdctl"].contains(item.program),
         ["run", "exec"].contains(item.arguments.first?.text),
@@ -197,10 +179,6 @@ enum Wrappers {
 
   static let daemonizerRule = UnitRule(
     daemonizer,
-    nearMisses: [
-      "[Service]\nExecStart=/usr/bin/tmuxinator x", "[Service]\nExecStart=/usr/bin/tmux -D",
-      "[Service]\nExecStart=/usr/bin/start-stop-daemon-monitor",
-    ],
     .command { item, report in
       guard item.isMain,
         ["start-stop-daemon", "daemonize", "screen", "tmux", "daemon"].contains(item.program),

@@ -47,12 +47,6 @@ enum ConflictRules {
   static let rules = [
     UnitRule(
       required,
-      nearMisses: [
-        "# a.service\n[Unit]\nRequires=c.service\nAfter=c.service\n[Service]\nExecStart=/bin/true\n"
-          + "# b.service\n[Unit]\nConflicts=c.service\nAfter=c.service\n[Service]\nExecStart=/bin/true\n"
-          + "# c.service\n[Service]\nExecStart=/bin/true",
-        "# a.service\n[Unit]\nRequires=sysinit.target\nConflicts=shutdown.target\n[Service]\nExecStart=/bin/true",
-      ],
       .unit { item, report in
         item.eachConflict { other, setting in
           guard let own = item.node, let anchor = anchor(own, other, item.context) else { return }
@@ -67,11 +61,6 @@ enum ConflictRules {
       }),
     UnitRule(
       enabled,
-      nearMisses: [
-        "# a.service\n[Unit]\nConflicts=rescue.service\n[Service]\nExecStart=/bin/true\n" + install,
-        "# a.service\n[Unit]\nConflicts=a@main.service\n[Service]\nExecStart=/bin/true\n" + install
-          + "# a@.service\n[Service]\nExecStart=/bin/true\n" + install,
-      ],
       .unit { item, report in
         item.eachConflict { other, setting in
           let index = item.context.index
@@ -88,11 +77,6 @@ enum ConflictRules {
       }),
     UnitRule(
       wanted,
-      nearMisses: [
-        "# a.service\n[Unit]\nWants=b.service\nAfter=b.service\nConflicts=c.service\nBefore=c.service\n[Service]\n"
-          + "ExecStart=/bin/true\n# b.service\n[Service]\nExecStart=/bin/true\n# c.service\n[Service]\n"
-          + "ExecStart=/bin/true"
-      ],
       .unit { item, report in
         item.eachConflict { other, setting in
           let edge = item.dependencies.first {
@@ -111,11 +95,6 @@ enum ConflictRules {
       }),
     UnitRule(
       unordered,
-      nearMisses: [
-        "# a.service\n[Unit]\nConflicts=b.service\n[Service]\nExecStart=/bin/true\n"
-          + "# b.service\n[Unit]\nAfter=a.service\n[Service]\nExecStart=/bin/true",
-        "# a.service\n[Unit]\nConflicts=rescue.target\n[Service]\nExecStart=/bin/true",
-      ],
       .unit { item, report in
         guard item.unit.name.type == .service else { return }
         item.eachConflict { other, setting in

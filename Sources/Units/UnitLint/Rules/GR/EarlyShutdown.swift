@@ -36,15 +36,6 @@ enum EarlyShutdown {
 
   static let unitRule = UnitRule(
     rule, splits: [idle], traits: [.missesDependency],
-    nearMisses: [
-      "[Unit]\nDefaultDependencies=no\n[Service]\nType=oneshot\nExecStart=/bin/true",
-      "[Unit]\nDefaultDependencies=no\n[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true",
-      "# a.service\n[Unit]\nDefaultDependencies=no\nPartOf=b.service\n[Service]\nExecStart=/bin/a\n# b.service\n[Unit]\n"
-        + "DefaultDependencies=no\nRequires=network.target\n[Service]\nExecStart=/bin/b",
-      "[Unit]\nDefaultDependencies=no\nAssertPathExists=/etc/initrd-release\n[Service]\nExecStart=/bin/a",
-      "[Unit]\nDefaultDependencies=no\n[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/a\n"
-        + "ExecStop=/bin/b\n[Install]\nWantedBy=reboot.target",
-    ],
     .unit { item, report in
       let unit = item.unit
       guard unit.name.type == .service, let index = unit.index(of: .defaultDependencies),

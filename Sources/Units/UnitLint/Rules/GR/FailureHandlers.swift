@@ -20,12 +20,6 @@ enum FailureHandlers {
 
   static let unitRule = UnitRule(
     rule,
-    nearMisses: [
-      "# a.service\n[Unit]\nOnFailure=alert@%n.service\n[Service]\nExecStart=/bin/true\n[Install]\n"
-        + "WantedBy=multi-user.target\n# alert@.service\n[Service]\nType=oneshot\nExecStart=/bin/mail %i",
-      "# a.service\n[Unit]\nOnFailure=b.service\n[Service]\nExecStart=/bin/true\n# b.service\n[Unit]\n"
-        + "OnFailure=c.service\n[Service]\nExecStart=/bin/true\n# c.service\n[Service]\nExecStart=/bin/true",
-    ],
     .unit { item, report in
       guard let first = item.unit.indices(of: .onFailure).first,
         let own = item.context.set.index(of: item.unit.name.description)

@@ -33,7 +33,6 @@ enum IdleOrders {
 
   static let passiveRule = UnitRule(
     passive, traits: [.missesDependency],
-    nearMisses: ["[Unit]\nBefore=network.target\n" + job("Type=oneshot")],
     .settings(of: [.before]) { item, report in
       let target = "network-pre.target"
       guard item.names.contains(target), item.unit.hasFile, !item.context.isUser,
@@ -57,12 +56,6 @@ enum IdleOrders {
 
   static let simpleRule = UnitRule(
     simple,
-    nearMisses: [
-      "# appd.service\n[Unit]\nBefore=b.service\n[Service]\nExecStart=/bin/appd",
-      "# app-setup.service\n[Unit]\nBefore=multi-user.target\n" + job("Type=simple"),
-      "# app-setup.service\n[Unit]\nBefore=app.service\n" + job("Restart=always"),
-    ],
-    fires: ["[Unit]\nBefore=app.service\n" + job("RemainAfterExit=yes")],
     .units(having: [.before]) { item, report in
       let unit = item.unit
       guard unit.name.type == .service, item.isKnown,

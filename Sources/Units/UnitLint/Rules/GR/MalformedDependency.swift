@@ -15,8 +15,6 @@ enum MalformedDependency {
 
   static let unitRule = UnitRule(
     rule, traits: [.judgesValue],
-    nearMisses: ["[Unit]\nAfter=srv-my\\x20data.mount %i.service\n[Service]\nExecStart=/bin/true"],
-    fires: ["[Unit]\nAfter=network.targt\n[Service]\nExecStart=/bin/true"],
     .settings(of: SettingKey.allCases.filter { $0.isDependency || $0 == .alias || $0 == .also }) {
       item, report in
       let names = item.names

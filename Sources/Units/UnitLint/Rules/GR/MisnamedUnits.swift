@@ -18,15 +18,6 @@ enum MisnamedUnits {
 
   static let unitRule = UnitRule(
     rule,
-    nearMisses: [
-      "[Unit]\nAfter=postgresql.target syslog.target zfs.target systemd-homed.service\n[Service]\nExecStart=/bin/true",
-      "# a.service\n[Unit]\nAfter=b.target\n[Service]\nExecStart=/bin/true\n"
-        + "# b.service\n[Unit]\nPartOf=b.target\n[Service]\nExecStart=/bin/true",
-    ],
-    fires: [
-      "# a.service\n[Unit]\nAfter=b.target\n[Service]\nExecStart=/bin/true\n# b.service\n[Service]\nExecStart=/bin/true",
-      "[Unit]\nAfter=time.target\n[Service]\nExecStart=/bin/true",
-    ],
     .settings(of: SettingKey.dependencies + [.wantedBy, .requiredBy, .upheldBy]) { item, report in
       let context = item.context
       for text in item.names where context.set.index(of: text) == nil {

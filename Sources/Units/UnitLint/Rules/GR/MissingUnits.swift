@@ -54,9 +54,6 @@ enum MissingUnits {
 
   static let requiredRule = UnitRule(
     required, traits: [.judgesValue],
-    nearMisses: [
-      "[Unit]\nRequires=getty@tty1.service dev-vda.device a-b.slice\nAfter=getty@tty1.service dev-vda.device a-b.slice\n[Service]\nExecStart=/bin/true"
-    ],
     .settings(of: SettingKey.dependencies) { item, report in
       guard let kind = item.setting.key?.dependency, kind.isMandatory else { return }
       for (word, name) in item.missingUnits() {
@@ -76,9 +73,6 @@ enum MissingUnits {
 
   static let wantedRule = UnitRule(
     wanted, splits: [absent],
-    nearMisses: [
-      "[Unit]\nWants=network-online.target\nAfter=network-online.target\n[Service]\nExecStart=/bin/true"
-    ],
     .settings(of: SettingKey.dependencies) { item, report in
       guard let kind = item.setting.key?.dependency,
         [.wants, .upholds, .onFailure, .onSuccess].contains(kind)
@@ -96,7 +90,6 @@ enum MissingUnits {
 
   static let misspeltRule = UnitRule(
     misspelt, splits: [unknown],
-    nearMisses: ["[Unit]\nAfter=postgresql.service\n[Service]\nExecStart=/bin/true"],
     .settings(of: SettingKey.dependencies) { item, report in
       guard let kind = item.setting.key?.dependency, kind.isOrdering else { return }
       for (word, name) in item.missingUnits() {

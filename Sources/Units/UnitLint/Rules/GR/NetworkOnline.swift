@@ -34,7 +34,6 @@ enum NetworkOnline {
 
   static let notPulledInRule = UnitRule(
     notPulledIn, splits: [leftToOthers], traits: [.missesUnlikelyDependency],
-    nearMisses: ["[Unit]\nAfter=network.target\n[Service]\nExecStart=/bin/true"],
     .unit { item, report in
       guard !item.context.isUser,
         let after = item.unit.indices(of: .after).first(where: { item.names($0, target) }),
@@ -54,10 +53,6 @@ enum NetworkOnline {
 
   static let notOrderedRule = UnitRule(
     notOrdered, traits: [.missesDependency],
-    nearMisses: [
-      "# a.target\n[Unit]\nWants=network-online.target",
-      "[Unit]\nWants=network-online.target\nBefore=network-online.target\n[Service]\nExecStart=/bin/true",
-    ],
     .unit { item, report in
       if item.context.isUser || item.onlyTriggers { return }
       for key in [SettingKey.wants, .requires, .bindsTo] {

@@ -37,22 +37,11 @@ enum NetworkOrder {
 
   static let rules = [
     UnitRule(
-      idle, traits: [.missesDependency],
-      nearMisses: [
-        "# a.service\n[Unit]\nAfter=b.service\n[Service]\nExecStart=/bin/true\n# b.service\n[Service]\n"
-          + "ExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target",
-        "# a.service\n[Unit]\nAfter=b.service\n[Service]\nExecStart=/bin/true\n# b.service\n[Service]\n"
-          + "Type=dbus\nBusName=org.b\nExecStart=/bin/true",
-        "# a.service\n[Unit]\nAfter=b.target\n[Service]\nExecStart=/bin/true\n# b.target\n[Unit]\nDescription=b",
-      ], .settings(of: [.before, .after], checkIdle)),
+      idle, traits: [.missesDependency], .settings(of: [.before, .after], checkIdle)),
     UnitRule(
-      dialsOut, traits: [.missesDependency],
-      nearMisses: [
-        "[Unit]\nAfter=network.target\n[Service]\nExecStart=/bin/server --listen 0.0.0.0:80",
-        "[Unit]\nAfter=network.target\n[Service]\nExecStart=/bin/agent --server http://127.0.0.1:80",
-      ], .unit(checkDialsOut)),
+      dialsOut, traits: [.missesDependency], .unit(checkDialsOut)),
     UnitRule(
-      obsolete, nearMisses: ["[Unit]\nAfter=network.target syslog.socket\n[Service]\nExecStart=/bin/true"],
+      obsolete,
       .values(of: [.units], checkObsolete)),
   ]
 

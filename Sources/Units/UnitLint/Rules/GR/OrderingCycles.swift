@@ -92,46 +92,17 @@ enum OrderingCycleRules {
 
   static let rules = [
     UnitRule(
-      unbreakable, splits: [latent],
-      nearMisses: [
-        "# a.service\n[Unit]\nRequires=b.service\nAfter=b.service\n[Service]\nExecStart=/bin/true\n"
-          + "# b.service\n[Unit]\nPartOf=a.service\n[Service]\nExecStart=/bin/true",
-        "# a.service\n[Unit]\nWants=b.service\nAfter=b.service\n[Service]\nExecStart=/bin/true\n"
-          + "# b.service\n[Unit]\nWants=a.service\nAfter=a.service\n[Service]\nExecStart=/bin/true",
-      ], check(unbreakable)),
+      unbreakable, splits: [latent], check(unbreakable)),
     UnitRule(
-      breakable, splits: [latent],
-      nearMisses: [
-        "# t.target\n[Unit]\nDescription=target\n# a.service\n[Unit]\nAfter=t.target\n[Service]\n"
-          + "ExecStart=/bin/true\n[Install]\nWantedBy=t.target"
-      ], check(breakable)),
+      breakable, splits: [latent], check(breakable)),
     UnitRule(
-      standard, splits: [latent],
-      nearMisses: [
-        "[Unit]\nBefore=multi-user.target\n[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target",
-        "# a.socket\n[Unit]\nBefore=sockets.target\n[Socket]\nListenStream=80\n[Install]\n"
-          + "WantedBy=sockets.target\n# a.service\n[Service]\nExecStart=/bin/true",
-      ], check(standard)),
+      standard, splits: [latent], check(standard)),
     UnitRule(
-      implied, splits: [latent],
-      nearMisses: [
-        "# a.socket\n[Unit]\nBefore=a.service\n[Socket]\nListenStream=80\n[Install]\nWantedBy=sockets.target\n"
-          + "# a.service\n[Unit]\nAfter=a.socket\n[Service]\nExecStart=/bin/true",
-        "[Service]\nExecStart=/bin/true\nPrivateTmp=yes\nStateDirectory=a\n[Install]\nWantedBy=multi-user.target",
-      ], check(implied)),
+      implied, splits: [latent], check(implied)),
     UnitRule(
-      early, splits: [latent],
-      nearMisses: [
-        "# seed.service\n[Unit]\nDefaultDependencies=no\nConflicts=shutdown.target\nBefore=network-pre.target "
-          + "sysinit.target shutdown.target\nWants=network-pre.target\n[Service]\nType=oneshot\n"
-          + "ExecStart=/bin/true\n[Install]\nWantedBy=sysinit.target"
-      ], check(early)),
+      early, splits: [latent], check(early)),
     UnitRule(
       latent,
-      nearMisses: [
-        "# a.service\n[Unit]\nAfter=b.service\nConflicts=b.service\n[Service]\nExecStart=/bin/true\n"
-          + "# b.service\n[Unit]\nAfter=a.service\n[Service]\nExecStart=/bin/true"
-      ],
       .host { context, report in
         let startedByPackages = Set(context.packageCycles.map { Set($0.found.cycle.units) })
         for cycle in context.latentCycles

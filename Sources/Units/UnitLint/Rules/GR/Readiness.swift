@@ -55,11 +55,6 @@ enum Readiness {
   static let rules = [
     UnitRule(
       simple, traits: [.misses(.type)],
-      nearMisses: [
-        dependant + "# db.service\n[Service]\nExecStart=/bin/worker",
-        dependant
-          + "# db.service\n[Service]\nExecStart=/bin/db --listen 1\n# db.socket\n[Socket]\nListenStream=1",
-      ],
       .unit { item, report in
         item.eachRequirement { other, setting in
           guard other.isDaemon, ["simple", "exec"].contains(other.unit.value(.type) ?? "simple"),
@@ -76,12 +71,6 @@ enum Readiness {
       }),
     UnitRule(
       condition,
-      nearMisses: [
-        dependant
-          + "# db.service\n[Unit]\nConditionPathExists=!/var/lib/db/done\n[Service]\nExecStart=/bin/db",
-        dependant.replacing("Requires=", with: "Wants=")
-          + "# db.service\n[Unit]\nConditionPathExists=/srv/db\n[Service]\nExecStart=/bin/db",
-      ],
       .unit { item, report in
         item.eachRequirement { other, setting in
           // A marker of what is done already says that nothing is left to do.
@@ -99,7 +88,6 @@ enum Readiness {
       }),
     UnitRule(
       cascade,
-      nearMisses: ["# a.service\n[Service]\nType=notify\nExecStart=/bin/a\n" + chain("Requires")],
       .unit { item, report in
         guard item.isDaemon, let restart = item.unit.index(of: .restart), item.unit.value(.restart) != "no",
           let chain = longChain(item)
@@ -112,11 +100,6 @@ enum Readiness {
       }),
     UnitRule(
       unbounded,
-      nearMisses: [
-        "[Unit]\nBefore=multi-user.target\n[Service]\nExecStart=/bin/fetch\n[Install]\nWantedBy=multi-user.target",
-        "[Unit]\nBefore=app.service\n[Service]\nType=oneshot\nExecStart=/bin/fetch\n[Install]\n"
-          + "WantedBy=multi-user.target",
-      ],
       .unit { item, report in
         guard item.unit.name.type == .service, item.isKnown, item.startTimeout == nil,
           // `infinity` says that the boot is to wait.

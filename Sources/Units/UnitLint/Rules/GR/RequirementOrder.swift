@@ -37,33 +37,10 @@ enum RequirementOrder {
 
   static let requiresRule = UnitRule(
     requires, traits: [.missesDependency],
-    nearMisses: [
-      "[Unit]\nRequires=b.target\nPartOf=b.target\n[Service]\nExecStart=/bin/true\n# b.target\n[Unit]\nDescription=b",
-      "[Unit]\nRequires=basic.target dbus.socket\n[Service]\nExecStart=/bin/true",
-      "# a.target\n[Unit]\nRequires=b.service\n# b.service\n[Service]\nExecStart=/bin/true",
-      "[Unit]\nRequires=b.service\nBefore=b.service\n[Service]\nExecStart=/bin/true\n# b.service\n[Service]\nExecStart=/bin/true",
-      "# a.target\n[Unit]\nDefaultDependencies=no\nRequires=b.target\nBefore=c.target\n# b.target\n[Unit]\n"
-        + "DefaultDependencies=no\nBefore=c.target\n# c.target\n[Unit]\nWants=a.target",
-    ],
-    fires: [
-      "# a.target\n[Unit]\nDefaultDependencies=no\nRequires=b.target\nBefore=c.target\n# b.target\n[Unit]\n"
-        + "DefaultDependencies=no\n# c.target\n[Unit]\nWants=a.target"
-    ],
     .unit { item, report in check(item, .requires, requires, &report) })
 
   static let bindsToRule = UnitRule(
     bindsTo, splits: [bound], traits: [.missesDependency],
-    nearMisses: [
-      "[Unit]\nBindsTo=dev-vda.device\nAfter=dev-vda.device\n[Service]\nExecStart=/bin/true",
-      "# a.service\n[Unit]\nBindsTo=b.service\n[Service]\nExecStart=/bin/a\n"
-        + "# b.service\n[Unit]\nRequires=a.service\nAfter=a.service\n[Service]\nExecStart=/bin/b",
-      // Part of the other one's start, and of no other.
-      "# a.service\n[Unit]\nRequisite=b.target\nBefore=b.target\n[Service]\nExecStart=/bin/a\n"
-        + "# b.target\n[Unit]\nWants=a.service",
-    ],
-    fires: [
-      "# a.service\n[Unit]\nRequisite=b.service\n[Service]\nExecStart=/bin/a\n# b.service\n[Service]\nExecStart=/bin/b"
-    ],
     .unit { item, report in
       check(item, .bindsTo, bound, &report)
       check(item, .requisite, bindsTo, &report)

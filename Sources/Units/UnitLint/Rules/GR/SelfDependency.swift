@@ -12,7 +12,7 @@ enum SelfDependency {
     instead: "# a.service\n[Unit]\nAfter=network.target\n[Service]\nExecStart=/bin/true")
 
   static let unitRule = UnitRule(
-    rule, nearMisses: ["# a@.service\n[Unit]\nAfter=a@0.service\n[Service]\nExecStart=/bin/true"],
+    rule,
     .settings(of: SettingKey.dependencies) { item, report in
       // A build may keep the line only for another unit that it makes of the same text.
       if item.fragment.source?.isPartial == true { return }

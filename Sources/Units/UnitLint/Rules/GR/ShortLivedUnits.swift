@@ -29,11 +29,6 @@ enum ShortLivedUnits {
   static let rules = [
     UnitRule(
       bound, traits: [.misses(.remainAfterExit)],
-      nearMisses: [
-        "# a.service\n[Unit]\nBindsTo=b.service\nAfter=b.service\n[Service]\nExecStart=/bin/true\n"
-          + "# b.service\n[Service]\nType=notify\nExecStart=/bin/true",
-        "# a.service\n[Unit]\nBindsTo=b.mount\nAfter=b.mount\n[Service]\nExecStart=/bin/true",
-      ],
       .unit { item, report in
         // Such a target stands for one run of the service, as suspend.target did.
         let isRun: Bool =
@@ -53,14 +48,6 @@ enum ShortLivedUnits {
       }),
     UnitRule(
       shared, traits: [.misses(.remainAfterExit)],
-      nearMisses: [
-        "# a.service\n[Unit]\nRequires=setup.service\nAfter=setup.service\n[Service]\nExecStart=/bin/true\n"
-          + "# setup.service\n[Service]\nType=oneshot\nExecStart=/bin/true",
-        dependants.replacing("Requires=", with: "Wants=")
-          + "# setup.service\n[Service]\nType=oneshot\nExecStart=/bin/true",
-        dependants
-          + "# setup.service\n[Unit]\nConditionPathExists=!/etc/key\n[Service]\nType=oneshot\nExecStart=/bin/true",
-      ],
       .unit { item, report in
         guard item.isPassing, !item.unit.runsOnce, let type = item.unit.index(of: .type) else { return }
         let edges = item.dependants.filter { $0.kind.isMandatory }

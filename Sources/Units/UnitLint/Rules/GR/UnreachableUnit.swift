@@ -23,10 +23,6 @@ enum UnreachableUnit {
   /// In a whole system, GR035 is certain.
   static let daemonRule = UnitRule(
     daemon,
-    nearMisses: [
-      "[Service]\nExecStart=/bin/serverd", "[Service]\nType=oneshot\nExecStart=/bin/job\nRestart=on-failure",
-      "# a.service\n[Service]\nExecStart=/bin/a\nRestart=always\n# a.socket\n[Socket]\nListenStream=80",
-    ],
     .units(having: [.restart]) { item, report in
       let unit = item.unit
       let triggers = ["socket", "timer", "path"].map { "\(unit.name.withoutType).\($0)" }
@@ -48,14 +44,6 @@ enum UnreachableUnit {
 
   static let unitRule = UnitRule(
     rule,
-    nearMisses: [
-      "# a.service\n[Service]\nExecStart=/bin/true\n# a.timer\n[Timer]\nOnBootSec=5\n[Install]\nWantedBy=timers.target",
-      "# b@.service\n[Service]\nExecStart=/bin/true",
-      "# a.service\n[Service]\nExecStart=/bin/true\n# b.service\n[Unit]\nOnFailure=a.service\n[Service]\nExecStart=/bin/true\n"
-        + "[Install]\nWantedBy=multi-user.target",
-      "# all.service\n[Service]\nType=oneshot\nExecStart=/bin/true\n# a.service\n[Unit]\nPartOf=all.service\n[Service]\n"
-        + "ExecStart=/bin/a\n[Install]\nWantedBy=multi-user.target",
-    ],
     .unit { item, report in
       let unit = item.unit
       guard item.isStartedByNothing else { return }

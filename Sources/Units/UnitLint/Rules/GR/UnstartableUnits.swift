@@ -45,11 +45,6 @@ enum UnstartableUnits {
   static let rules = [
     UnitRule(
       refused,
-      nearMisses: [
-        "# a.service\n[Unit]\nRefuseManualStart=yes\n[Service]\nExecStart=/bin/true\n# b.service\n[Unit]\n"
-          + "OnFailure=a.service\n[Service]\nExecStart=/bin/true",
-        "# a.target\n[Unit]\nRefuseManualStart=yes",
-      ],
       .unit { item, report in
         guard let index = item.unit.index(of: .refuseManualStart), item.unit.flag(.refuseManualStart, false),
           item.unit.hasFile, let node = item.node, !item.unit.name.isTemplate, !item.unit.has(.busName),
@@ -63,10 +58,6 @@ enum UnstartableUnits {
       }),
     UnitRule(
       namespace, traits: [.missesEntry],
-      nearMisses: [
-        "# a.service\n[Unit]\nJoinsNamespaceOf=b.service\n[Service]\nExecStart=/bin/true\nPrivateNetwork=yes\n"
-          + other
-      ],
       .unit { item, report in
         guard let index = item.unit.indices(of: .joinsNamespaceOf).first, item.unit.name.type == .service,
           !item.unit.hasSetting(where: {
@@ -82,11 +73,6 @@ enum UnstartableUnits {
       }),
     UnitRule(
       unneeded,
-      nearMisses: [
-        "# a.service\n[Unit]\nStopWhenUnneeded=yes\n[Service]\nExecStart=/bin/true\n# b.service\n[Unit]\n"
-          + "Requires=a.service\nAfter=a.service\n[Service]\nExecStart=/bin/true",
-        "# a.service\n[Unit]\nStopWhenUnneeded=yes\n[Service]\nType=oneshot\nExecStart=/bin/true",
-      ],
       .unit { item, report in
         guard let index = item.unit.index(of: .stopWhenUnneeded), item.unit.flag(.stopWhenUnneeded, false),
           item.isDaemon, !item.unit.name.isTemplate, !item.dependants.contains(where: \.kind.pullsIn),
@@ -98,7 +84,7 @@ enum UnstartableUnits {
             help: "remove StopWhenUnneeded=, or add Wants=\(item.unit.name) to another unit"))
       }),
     UnitRule(
-      deepSlice, nearMisses: ["[Service]\nExecStart=/bin/true\nSlice=a-b-c-d.slice"],
+      deepSlice,
       .settings(of: [.slice]) { item, report in
         guard let name = UnitName(item.setting.value), name.type == .slice else {
           return

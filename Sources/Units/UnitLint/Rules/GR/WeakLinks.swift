@@ -47,10 +47,6 @@ enum WeakLinks {
   static let rules = [
     UnitRule(
       unordered, traits: [.missesDependency],
-      nearMisses: [
-        unit("Wants=a.service b.service") + others,
-        unit("Wants=a.service b.service\nAfter=a.service\nBefore=b.service") + others,
-      ],
       .unit { item, report in
         for (name, setting) in item.odd(.wants, ties: { $0 == .after }) {
           report.add(
@@ -62,11 +58,6 @@ enum WeakLinks {
       }),
     UnitRule(
       partOf,
-      nearMisses: [
-        "# app.target\n[Unit]\nWants=a.service\n[Install]\nWantedBy=multi-user.target\n# a.service\n[Unit]\n"
-          + "PartOf=app.target\n[Service]\nExecStart=/bin/true",
-        "# a@.service\n[Unit]\nPartOf=app.target\n[Service]\nExecStart=/bin/true",
-      ],
       .unit { item, report in
         guard let index = item.unit.indices(of: .partOf).first, item.unit.hasFile, let node = item.node,
           !item.unit.name.isTemplate, !item.unit.has(.busName), !item.context.index.isStarted(node),
@@ -80,11 +71,6 @@ enum WeakLinks {
       }),
     UnitRule(
       unpulled, traits: [.missesDependency],
-      nearMisses: [
-        unit("After=a.service b.service") + rare,
-        unit("Wants=a.service\nAfter=a.service b.service") + others,
-        unit("Wants=a.service\nAfter=a.service b.service") + "# a.service\n[Service]\nExecStart=/bin/true",
-      ],
       .unit { item, report in
         for (name, setting) in item.odd(.after, ties: \.pullsIn) {
           let node = item.context.graph.node(named: name)

@@ -79,31 +79,13 @@ enum InstallSection {
   static let rules = [
     UnitRule(
       target, splits: [absent], traits: [.judgesValue, .wasWarning],
-      nearMisses: [
-        "[Service]\nExecStart=/bin/a\n[Install]\nWantedBy=multi-user.target dev-vda.device",
-        "# a@.service\n[Service]\nExecStart=/bin/a %i\n[Install]\nWantedBy=b@%i.target\n# b@.target\n[Unit]\n"
-          + "Description=b",
-      ], .settings(of: [.wantedBy, .requiredBy, .upheldBy], checkTarget)),
+      .settings(of: [.wantedBy, .requiredBy, .upheldBy], checkTarget)),
     UnitRule(
-      unusual, splits: [general],
-      nearMisses: [
-        "[Unit]\nBefore=network-online.target\n[Service]\nType=oneshot\nExecStart=/bin/wait-online\n[Install]\n"
-          + "WantedBy=network-online.target",
-        "[Unit]\nAfter=systemd-networkd-wait-online.service\n[Service]\nType=oneshot\nExecStart=/bin/tell\n[Install]\n"
-          + "WantedBy=network-online.target",
-        "# a.target\n[Unit]\nDescription=a\n[Install]\nWantedBy=default.target",
-      ], .settings(of: [.wantedBy], checkUnusual)),
+      unusual, splits: [general], .settings(of: [.wantedBy], checkUnusual)),
     UnitRule(
-      template,
-      nearMisses: [
-        "# a@b.service\n[Service]\nExecStart=/bin/a %i\n[Install]\nWantedBy=multi-user.target",
-        "# a@.service\n[Service]\nExecStart=/bin/a %i\n[Install]\nAlias=b@.service",
-      ], .host(checkTemplates)),
+      template, .host(checkTemplates)),
     UnitRule(
       empty,
-      nearMisses: [
-        "[Service]\nExecStart=/bin/a\n[Install]\nAlias=b.service", "[Service]\nExecStart=/bin/a",
-      ],
       .unit { item, report in
         let unit = item.unit
         guard item.isKnown, let index = unit.settings.firstIndex(where: { $0.section == .install }),
@@ -117,11 +99,6 @@ enum InstallSection {
       }),
     UnitRule(
       shutdown, traits: [.misses(.defaultDependencies)],
-      nearMisses: [
-        "[Unit]\nDefaultDependencies=no\nBefore=shutdown.target\n[Service]\nType=oneshot\nExecStart=/bin/a\n[Install]\n"
-          + "WantedBy=shutdown.target",
-        "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStop=/bin/a\n[Install]\nWantedBy=multi-user.target",
-      ],
       .settings(of: [.wantedBy, .requiredBy]) { item, report in
         guard item.unit.name.type == .service, item.unit.flag(.defaultDependencies, true),
           let name = item.names.first(where: \.isShutdownTarget)
@@ -139,11 +116,6 @@ enum InstallSection {
       }),
     UnitRule(
       required,
-      nearMisses: [
-        "# a.service\n[Service]\nExecStart=/bin/a\n[Install]\nRequiredBy=b.service\n# b.service\n[Service]\n"
-          + "ExecStart=/bin/b",
-        "# srv.mount\n[Mount]\nWhat=/dev/vdb\n[Install]\nRequiredBy=local-fs.target",
-      ],
       .settings(of: [.requiredBy]) { item, report in
         guard item.unit.name.type == .service else { return }
         let boot = [

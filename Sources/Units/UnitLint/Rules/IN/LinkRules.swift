@@ -47,20 +47,11 @@ enum LinkRules {
   static let rules = [
     UnitRule(
       dangling,
-      nearMisses: [
-        "# web.service -> /dev/null", "# web.service -> getty@.service",
-        "# dbus.service -> /opt/web/dbus.service",
-        "# tty.service -> getty@tty1.service",
-      ],
       .host { context, report in
         report.merge(danglingLinks(of: context.set, asked: context.asked, context.stock))
       }),
     UnitRule(
       leftover,
-      nearMisses: [
-        "# multi-user.target.wants/getty@tty1.service -> /lib/systemd/system/getty@.service",
-        "# multi-user.target.wants/web.service -> /dev/null",
-      ],
       .host { context, report in
         for link in context.set.links where context.isAsked(link.source) {
           let isKnown =
@@ -74,9 +65,6 @@ enum LinkRules {
       }),
     UnitRule(
       file,
-      nearMisses: [
-        "# a.target.wants/getty@tty1.service -> getty@.service\n# a.target\n[Unit]\nDescription=a"
-      ],
       .host { context, report in
         for entry in context.set.leftOver where context.isAsked(entry.source) {
           guard case .file = entry.content, let slash = entry.path.utf8.firstIndex(of: UInt8(ascii: "/")),
@@ -91,11 +79,6 @@ enum LinkRules {
       }),
     UnitRule(
       name,
-      nearMisses: [
-        "# a.target.wants/web@1.service -> ../web@.service\n# web@.service\n[Service]\nExecStart=/bin/w %i",
-        "# a.target.wants/http.service -> ../web.service\n# http.service -> web.service\n# web.service\n[Service]\n"
-          + "ExecStart=/bin/w",
-      ],
       .host { context, report in
         for link in context.set.links where context.isAsked(link.source) {
           guard let target = UnitName(link.target), target != link.dependency,
@@ -112,11 +95,7 @@ enum LinkRules {
         }
       }),
     UnitRule(
-      kind, traits: [.judgesValue],
-      nearMisses: [
-        "# web@.service\n[Service]\nExecStart=/bin/web %i\n[Install]\nAlias=http@.service",
-        "# web@.service\n[Service]\nExecStart=/bin/web %i\n# http@1.service -> web@.service",
-      ], .host(checkKinds)),
+      kind, traits: [.judgesValue], .host(checkKinds)),
   ]
 
   static func danglingLinks(of set: UnitSet, asked: Set<SourceID>?, _ stock: StockKnowledge) -> Report {

@@ -42,18 +42,9 @@ enum NameRules {
 
   static let rules = [
     UnitRule(
-      preset,
-      nearMisses: [
-        "# 90-site.preset\nenable web.service\ndisable *\nenable getty@.service tty1\n# web.service\n[Service]\n"
-          + "ExecStart=/bin/web",
-        "# 90-site.preset\n; enable nothing.service\n\ndisable foo-*.service",
-      ], .host(checkPresets)),
+      preset, .host(checkPresets)),
     UnitRule(
       also, traits: [.judgesValue],
-      nearMisses: [
-        "# a.service\n[Service]\nExecStart=/bin/a\n[Install]\nAlso=a.socket\n# a.socket\n[Socket]\nListenStream=80",
-        "[Service]\nExecStart=/bin/a\n[Install]\nAlso=systemd-networkd.socket",
-      ],
       .settings(of: [.also]) { item, report in
         for text in item.names {
           guard let name = UnitName(text), !item.context.mayExist(name) else { continue }
@@ -63,10 +54,6 @@ enum NameRules {
       }),
     UnitRule(
       taken,
-      nearMisses: [
-        "# a.service\n[Service]\nExecStart=/bin/a\n[Install]\nAlias=b.service",
-        "# a.service\n[Service]\nExecStart=/bin/a\n[Install]\nAlias=b.service\n# b.service -> a.service",
-      ],
       .settings(of: [.alias]) { item, report in
         for text in item.names {
           guard let index = item.context.set.index(of: text), text != item.unit.name.description else {
@@ -81,7 +68,7 @@ enum NameRules {
         }
       }),
     UnitRule(
-      shared, nearMisses: ["# a.service\n[Service]\nExecStart=/bin/a\n[Install]\nAlias=b.service c.service"],
+      shared,
       .host { context, report in
         var owners: [String: (item: UnitCase, setting: Int)] = [:]
         for unit in context.set.units where unit.has(.alias) && !unit.isMasked {

@@ -20,12 +20,6 @@ enum UnitOfUser {
 
   static let unitRule = UnitRule(
     rule,
-    nearMisses: [
-      "[Service]\nExecStart=%h/bin/a\n[Install]\nWantedBy=default.target",
-      "[Service]\nExecStart=%h/bin/a\n[Install]\nWantedBy=default.target multi-user.target",
-      "[Service]\nExecStart=/bin/a %h\n[Install]\nWantedBy=multi-user.target",
-    ],
-    fires: ["[Service]\nExecStart=%h/bin/a\n[Install]\nWantedBy=graphical.target"],
     .units(having: [.wantedBy]) { item, report in
       let targets = item.words(.wantedBy)
       // IN006 reports the units of a user's directory.

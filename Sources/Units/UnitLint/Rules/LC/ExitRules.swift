@@ -63,10 +63,6 @@ enum ExitRules {
   static let rules = [
     UnitRule(
       watchdog, traits: [.misses(.notifyAccess)],
-      nearMisses: [
-        "[Service]\nType=notify\nNotifyAccess=all\nExecStart=/bin/sh -c 'prepare; serverd'\nWatchdogSec=30s",
-        "[Service]\nType=notify\nExecStart=/bin/serverd -c 'a; b'\nWatchdogSec=30s",
-      ],
       .unit { item, report in
         guard item.isDaemon, item.seconds(.watchdogSec, 0) > 0, item.unit.value(.notifyAccess) != "all",
           let index = item.unit.index(of: .watchdogSec), let command = item.commands(.execStart).first,
@@ -83,10 +79,6 @@ enum ExitRules {
       }),
     UnitRule(
       action,
-      nearMisses: [
-        "[Unit]\nFailureAction=reboot\n[Service]\nExecStart=/bin/serverd",
-        "# reboot.target\n[Unit]\nJobTimeoutSec=30min\nJobTimeoutAction=reboot-force",
-      ],
       .unit { item, report in
         guard let node = item.node, item.context.index.isStartedAtBoot(node) else { return }
         for key in [SettingKey.failureAction, .startLimitAction, .jobTimeoutAction] {
@@ -101,9 +93,6 @@ enum ExitRules {
       }),
     UnitRule(
       statuses,
-      nearMisses: [
-        "[Service]\nExecStart=/bin/serverd\nRestart=always\nRestartPreventExitStatus=3\nRestartForceExitStatus=4"
-      ],
       .unit { item, report in
         guard item.unit.has(.restartForceExitStatus), item.unit.has(.restartPreventExitStatus) else { return }
         let prevented = Set(item.unit.values(.restartPreventExitStatus).flatMap(UnitWords.names))
@@ -118,10 +107,6 @@ enum ExitRules {
       }),
     UnitRule(
       runtime, traits: [.misses(.restart)],
-      nearMisses: [
-        "[Service]\nExecStart=/bin/serverd\nRuntimeMaxSec=1d\nRestart=on-failure\n[Install]\nWantedBy=multi-user.target",
-        "[Service]\nExecStart=/bin/serverd\nRuntimeMaxSec=infinity\n[Install]\nWantedBy=multi-user.target",
-      ],
       .unit { item, report in
         guard item.isDaemon, item.seconds(.runtimeMaxSec, .infinity).isFinite, !item.restarts,
           let index = item.unit.index(of: .runtimeMaxSec), let node = item.node,
@@ -134,10 +119,6 @@ enum ExitRules {
       }),
     UnitRule(
       failure,
-      nearMisses: [
-        "[Service]\nExecStart=/bin/serverd\nRestart=always",
-        "[Service]\nType=oneshot\nExecStart=/bin/true\nRestart=on-abnormal",
-      ],
       .unit { item, report in
         guard item.isDaemon, let index = item.unit.index(of: .restart),
           ["on-success", "on-abnormal", "on-abort", "on-watchdog"].contains(item.unit.settings[index].value)

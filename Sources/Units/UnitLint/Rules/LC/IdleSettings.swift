@@ -29,11 +29,6 @@ enum IdleSettings {
 
   static let unitRule = UnitRule(
     rule, splits: [limit, halfBackoff],
-    nearMisses: [
-      "# a.timer\n[Timer]\nOnCalendar=daily\nPersistent=yes\nRandomizedDelaySec=1h\nFixedRandomDelay=yes",
-      "[Service]\nExecStart=/bin/serverd\nRestart=always\nRestartSec=1s\nRestartSteps=5\nRestartMaxDelaySec=1min\n"
-        + "WatchdogSec=30s\nRuntimeMaxSec=1d",
-    ],
     .unit { item, report in
       for (key, reason) in reasons(item) {
         guard let index = item.unit.index(of: key), !item.hasMisspelt(.restart) else { continue }

@@ -19,12 +19,6 @@ enum MarkerFiles {
 
   static let unitRule = UnitRule(
     rule,
-    nearMisses: [
-      "[Unit]\nConditionPathExists=!/var/lib/app/.done\n[Service]\nType=oneshot\nExecStart=/bin/setup-app",
-      "[Unit]\nConditionPathExists=!/etc/no-app\n[Service]\nExecStart=/bin/sh -c 'exec app'",
-      "[Unit]\nConditionPathExists=!/var/lib/a/.d\n[Service]\nType=oneshot\nStateDirectory=a\n"
-        + "ExecStart=/bin/sh -c 'setup'\nExecStartPost=/usr/bin/touch /var/lib/a/.d",
-    ],
     .unit { item, report in
       guard item.unit.name.type == .service, item.unit.value(.type) == "oneshot", item.isKnown else { return }
       let markers = item.unit.settings.indices.filter {

@@ -29,10 +29,6 @@ enum PollLoops {
 
   static let boundedRule = UnitRule(
     bounded, traits: [.misses(.timeoutStartSec)],
-    nearMisses: [
-      "[Service]\nExecStart=/bin/serverd\nExecStartPost=/bin/sh -c 'for i in {1..30}; do probe && exit 0; sleep 2; done; exit 1'",
-      "[Service]\nType=oneshot\nExecStart=/bin/true\nExecStartPre=/bin/sh -c 'for i in $(seq 600); do sleep 1; done'",
-    ],
     .unit { item, report in
       item.eachHelper { index, script in
         guard let longest = longestWait(script), let limit = item.startTimeout, longest >= limit else {
@@ -54,10 +50,6 @@ enum PollLoops {
 
   static let unboundedRule = UnitRule(
     unbounded, traits: [.misses(.timeoutStartSec)],
-    nearMisses: [
-      "[Service]\nExecStart=/bin/serverd\nTimeoutStartSec=infinity\nExecStartPre=/bin/sh -c 'until probe; do sleep 1; done'",
-      "[Service]\nExecStart=/bin/serverd\nExecStartPre=/usr/bin/timeout 30 sh -c 'until probe; do sleep 1; done'",
-    ],
     .unit { item, report in
       item.eachHelper { index, script in
         guard let limit = item.startTimeout, isEndless(script) else { return }

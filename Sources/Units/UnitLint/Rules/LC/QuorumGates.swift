@@ -24,11 +24,6 @@ enum QuorumGates {
 
   static let unitRule = UnitRule(
     rule,
-    nearMisses: [
-      "# web.service\n[Service]\nExecStart=/bin/web\n# app.service\n[Unit]\nAfter=web.service\n[Service]\n"
-        + "ExecStart=/bin/app\nExecStartPre=/bin/sh -c 'until curl -f http://localhost:80/health; do sleep 5; done'",
-      "# kv.service\n[Service]\nExecStart=/bin/kv --initial-cluster a:1,b:1\nExecStartPre=/bin/mkdir -p /run/health",
-    ],
     .unit { item, report in
       guard item.isDaemon else { return }
       for key in [SettingKey.execStartPre, .execStartPost] {

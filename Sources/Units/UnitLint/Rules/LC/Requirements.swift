@@ -38,15 +38,6 @@ enum FailedRequirements {
   static let rules = [
     UnitRule(
       retry,
-      nearMisses: [
-        dependant + "# db.service\n[Service]\nType=notify\nExecStart=/bin/db",
-        dependant.replacing("Requires=", with: "Wants=")
-          + "# db.service\n[Service]\nType=notify\nExecStart=/bin/db\nRestart=always",
-        dependant + "# db.service\n[Service]\nExecStartPre=-/bin/check\nExecStart=/bin/db\nRestart=always",
-      ],
-      fires: [
-        dependant + "# db.service\n[Service]\nExecStartPre=/bin/check\nExecStart=/bin/db\nRestart=always"
-      ],
       .unit { item, report in
         guard item.restarts, let own = item.node else { return }
         item.eachRequirement { other, setting in
@@ -64,16 +55,6 @@ enum FailedRequirements {
       }),
     UnitRule(
       deadlock,
-      nearMisses: [
-        "# a.service\n[Service]\nType=oneshot\nExecStart=/bin/systemctl start b.service\n# b.service\n[Service]\n"
-          + "ExecStart=/bin/b",
-        "# a.service\n[Service]\nExecStart=/bin/systemctl start b.service\n# b.service\n[Unit]\nAfter=a.service\n"
-          + "[Service]\nExecStart=/bin/b",
-        "[Service]\nType=oneshot\nExecStart=/bin/systemctl start reboot.target\n[Install]\nWantedBy=multi-user.target",
-        "# a.service\n[Service]\nType=oneshot\nExecStart=/bin/systemctl start b.service\n[Install]\n"
-          + "WantedBy=multi-user.target\n# b.service\n[Unit]\nAfter=a.service\nConflicts=a.service\n[Service]\n"
-          + "ExecStart=/bin/b",
-      ],
       .unit { item, report in
         guard let own = item.node, item.unit.name.type == .service else { return }
         // The main command of a plain daemon runs when the unit counts as started.

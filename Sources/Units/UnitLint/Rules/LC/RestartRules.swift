@@ -36,7 +36,6 @@ enum RestartRules {
 
   static let onFailureRule = UnitRule(
     onFailure,
-    nearMisses: ["[Service]\nType=oneshot\nExecStart=/bin/true\nRestart=on-failure"],
     .unit { item, report in
       guard item.isDaemon, item.unit.value(.restart) == "on-failure",
         let index = item.unit.index(of: .restart)
@@ -49,7 +48,6 @@ enum RestartRules {
 
   static let neverRule = UnitRule(
     never, traits: [.misses(.restart)],
-    nearMisses: ["[Unit]\nAfter=network.target\n[Service]\nExecStart=/bin/true"],
     .unit { item, report in
       guard item.isDaemon, item.unit.index(of: .restart) == nil, !item.hasMisspelt(.restart),
         !item.unit.flag(.remainAfterExit, false),
@@ -62,7 +60,7 @@ enum RestartRules {
     })
 
   static let oneshotRule = UnitRule(
-    oneshot, nearMisses: ["[Service]\nType=oneshot\nExecStart=/bin/true\nRestart=no"],
+    oneshot,
     .unit { item, report in
       guard item.unit.name.type == .service, item.unit.value(.type) == "oneshot",
         let restart = item.unit.value(.restart), restart == "always" || restart == "on-success",

@@ -22,11 +22,6 @@ enum SkippedDelay {
 
   static let unitRule: UnitRule = UnitRule(
     rule,
-    nearMisses: [
-      wanting, wanting + "Type=notify\nRestartMode=direct",
-      wanting.replacing("Requires=", with: "Wants=") + "Type=notify",
-      wanting.replacing("Restart=always\n", with: "") + "Type=notify",
-    ],
     .unit { item, report in
       guard item.restarts, let own = item.node, item.unit.value(.restartMode) != "direct" else { return }
       let edges: [DependencyEdge] = item.dependencies

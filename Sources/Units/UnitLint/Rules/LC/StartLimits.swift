@@ -59,10 +59,6 @@ enum StartLimits {
   static let rules = [
     UnitRule(
       reached, traits: [.misses(.restartSec)],
-      nearMisses: [
-        "[Service]\nExecStart=/bin/serverd\nRestart=on-failure",
-        "[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStart=/bin/serverd\nRestart=always\nRestartSec=2s",
-      ],
       .unit { item, report in
         guard item.isDaemon, item.unit.value(.restart) == "always", let index = item.unit.index(of: .restart),
           let limit = StartLimit(item), limit.interval > 0, limit.isReachable, !limit.isOwn
@@ -76,10 +72,6 @@ enum StartLimits {
       }),
     UnitRule(
       unreachable,
-      nearMisses: [
-        "[Service]\nExecStart=/bin/serverd\nRestart=always\nRestartSec=10s",
-        "[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStart=/bin/serverd\nRestart=always\nRestartSec=10s",
-      ],
       .unit { item, report in
         guard item.restarts, let limit = StartLimit(item), limit.interval > 0, limit.isOwn, !limit.isReachable
         else { return }
@@ -93,10 +85,6 @@ enum StartLimits {
       }),
     UnitRule(
       endlessStep, traits: [.misses(.startLimitBurst)],
-      nearMisses: [
-        "[Service]\nType=oneshot\nExecStart=/bin/join\nRestart=on-failure",
-        "[Service]\nType=oneshot\nExecStart=/bin/join",
-      ],
       .unit { item, report in
         guard item.unit.name.type == .service, item.unit.value(.type) == "oneshot", item.restarts,
           let limit = StartLimit(item), !limit.isReachable, let index = item.unit.index(of: .restart)
@@ -108,12 +96,6 @@ enum StartLimits {
       }),
     UnitRule(
       storm, traits: [.misses(.restartSec)],
-      nearMisses: [
-        "[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStart=/bin/serverd",
-        "[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStart=/bin/serverd\nRestart=always\nRestartSec=1s",
-        "[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStartPre=/bin/sleep 3\nExecStart=/bin/serverd\nRestart=always",
-        "[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStart=/bin/sh -c 'sleep 3; exec a'\nRestart=always",
-      ],
       .unit { item, report in
         guard item.restarts, let limit = StartLimit(item), limit.interval == 0, limit.delay < 1,
           !sleeps(item),
@@ -130,10 +112,6 @@ enum StartLimits {
       }),
     UnitRule(
       handler,
-      nearMisses: [
-        "[Unit]\nOnFailure=rescue.target\n[Service]\nExecStart=/bin/serverd\nRestart=always",
-        "[Unit]\nOnFailure=rescue.target\nStartLimitIntervalSec=0\n[Service]\nExecStart=/bin/serverd",
-      ],
       .unit { item, report in
         guard item.restarts, let index = item.unit.indices(of: .onFailure).first,
           let limit = StartLimit(item),

@@ -49,16 +49,6 @@ enum StayingActive {
   static let rules = [
     UnitRule(
       timed,
-      nearMisses: [
-        "# a.timer\n[Timer]\nOnBootSec=1min\n[Install]\nWantedBy=timers.target\n# a.service\n[Service]\n"
-          + "Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true",
-        "# a.timer\n[Timer]\nOnBootSec=1min\nOnUnitActiveSec=0\n[Install]\nWantedBy=timers.target\n# a.service\n"
-          + "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true",
-        "# a.timer\n[Timer]\nOnUnitInactiveSec=10min\n[Install]\nWantedBy=timers.target\n# a.service\n[Service]\n"
-          + "Type=oneshot\nRemainAfterExit=yes\nRestart=on-failure\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target",
-        timer.replacing("hourly", with: "2030-01-01") + "# a.service\n[Service]\nType=oneshot\n"
-          + "RemainAfterExit=yes\nExecStart=/bin/true",
-      ],
       .unit { item, report in
         guard item.unit.name.type == .timer, let event = repetition(item) else { return }
         for edge in item.dependencies where edge.kind == .triggers {
@@ -77,11 +67,6 @@ enum StayingActive {
       }),
     UnitRule(
       daemon, splits: [ending], traits: [.misses(.type)],
-      nearMisses: [
-        "[Service]\nType=oneshot\nExecStart=/bin/true\nRemainAfterExit=yes",
-        "[Service]\nType=forking\nExecStart=/etc/init.d/a start\nRemainAfterExit=yes",
-        "[Service]\nType=notify\nExecStart=/bin/serverd\nRemainAfterExit=no",
-      ],
       .unit { item, report in
         let types = ["simple", "exec", "notify", "notify-reload"]
         guard item.isDaemon, item.unit.flag(.remainAfterExit, false), !item.unit.has(.busName),
@@ -101,10 +86,6 @@ enum StayingActive {
       }),
     UnitRule(
       endless, traits: [.misses(.timeoutStartSec)],
-      nearMisses: [
-        "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'for i in $(seq 9); do sleep 1; done'",
-        "[Service]\nExecStart=/bin/sh -c 'while true; do probe; sleep 60; done'",
-      ],
       .unit { item, report in
         guard item.unit.name.type == .service, item.unit.value(.type) == "oneshot", item.startTimeout == nil,
           !item.unit.has(.timeoutStartSec), !item.unit.has(.timeoutSec)

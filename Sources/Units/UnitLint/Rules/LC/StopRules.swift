@@ -53,11 +53,6 @@ enum StopRules {
   static let rules = [
     UnitRule(
       killMode, splits: [children], traits: [.misses(.execStop)],
-      nearMisses: [
-        "[Service]\nExecStart=/bin/serverd\nKillMode=mixed",
-        "[Service]\nExecStart=/bin/serverd\nKillMode=control-group",
-        "[Service]\nExecStart=/bin/serverd\nKillMode=none\nExecStopPost=/bin/serverd --stop",
-      ],
       .settings(of: [.killMode]) { item, report in
         guard ["none", "process"].contains(item.setting.value),
           // Whoever manages control groups of its own, as container engines do, leaves containers running.
@@ -77,10 +72,6 @@ enum StopRules {
       }),
     UnitRule(
       drain,
-      nearMisses: [
-        "[Service]\nExecStart=/bin/serverd\nExecStop=/bin/sh -c 'drain; sleep 20'",
-        "[Service]\nExecStart=/bin/serverd\nKillSignal=SIGTERM",
-      ],
       .unit { item, report in
         guard item.isDaemon else { return }
         if let index = item.unit.index(of: .killSignal),
@@ -110,11 +101,6 @@ enum StopRules {
       }),
     UnitRule(
       endlessStart,
-      nearMisses: [
-        "[Unit]\nWants=network-online.target\nAfter=network-online.target\n[Service]\nExecStart=/bin/serverd\n"
-          + "Restart=always\nTimeoutStartSec=infinity",
-        "[Service]\nType=notify\nExecStart=/bin/serverd\nRestart=always\nTimeoutStartSec=infinity",
-      ],
       .unit { item, report in
         guard item.isDaemon, item.restarts,
           ["notify", "notify-reload", "forking", "dbus"].contains(
@@ -130,10 +116,6 @@ enum StopRules {
       }),
     UnitRule(
       zero,
-      nearMisses: [
-        "[Service]\nExecStart=/bin/serverd\nTimeoutStopSec=infinity",
-        "[Service]\nExecStart=/bin/serverd\nWatchdogSec=0\nTimeoutStopSec=1",
-      ],
       .settings(of: [.timeoutStartSec, .timeoutStopSec, .timeoutSec]) { item, report in
         guard item.setting.section == .service, ValueReading.seconds(item.setting.value) == 0
         else { return }

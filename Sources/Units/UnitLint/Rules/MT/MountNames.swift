@@ -13,10 +13,6 @@ enum MountNames {
 
   static let unitRule = UnitRule(
     rule, traits: [.restsOnFileName(.mount)],
-    nearMisses: [
-      "# dev-vdb1.swap\n[Swap]\nWhat=/dev/vdb1",
-      "# srv-my\\x2ddata.mount\n[Mount]\nWhat=/dev/vdb1\nWhere=/srv/my-data/",
-    ],
     .unit { item, report in
       let type = item.unit.name.type
       guard type == .mount || type == .automount || type == .swap,

@@ -55,10 +55,6 @@ enum MountSettings {
   static let rules = [
     UnitRule(
       what, traits: [.restsOnFileName(.dropIn)],
-      nearMisses: [
-        "# srv.mount\n[Mount]\nWhat=tmpfs\nType=tmpfs",
-        "# srv.mount\n[Mount]\nWhat=/dev/vdb\n# srv.mount.d/x.conf\n[Mount]\nOptions=ro",
-      ],
       .unit { item, report in
         guard item.unit.name.type == .mount, item.isKnown, item.unit.value(.what) == nil else { return }
         report.add(
@@ -67,17 +63,9 @@ enum MountSettings {
             help: "add What="))
       }),
     UnitRule(
-      network,
-      nearMisses: [
-        "# srv.mount\n[Mount]\nWhat=/dev/vdb1\nWhere=/srv\n[Install]\nWantedBy=local-fs.target",
-        "# usr.mount\n[Mount]\nWhat=/dev/vdb1\nWhere=/usr\n[Install]\nRequiredBy=local-fs.target",
-      ], .unit(checkNetwork)),
+      network, .unit(checkNetwork)),
     UnitRule(
       interface,
-      nearMisses: [
-        "# srv-dev.mount\n[Mount]\nWhat=/dev/vdb1\nWhere=/srv/dev",
-        "# dev-hugepages.mount\n[Mount]\nWhat=hugetlbfs\nWhere=/dev/hugepages\nType=hugetlbfs",
-      ],
       .unit { item, report in
         guard item.unit.name.type == .mount, let index = item.unit.index(of: .wherePath) else { return }
         let own = [
@@ -94,11 +82,6 @@ enum MountSettings {
       }),
     UnitRule(
       table,
-      nearMisses: [
-        "# srv.mount\n[Mount]\nWhat=/dev/vdb1\nWhere=/srv\nOptions=nofail,_netdev,noatime",
-        "# srv.mount\n[Mount]\nWhat=/dev/vdb1\nWhere=/srv\nOptions=x-gvfs-show",
-        "# srv.mount\n[Mount]\nWhat=/dev/vdb1\nWhere=/srv\nOptions=x-systemd.device-bound,x-systemd.graceful-option=usrquota",
-      ],
       .settings(of: [.options]) { item, report in
         guard item.unit.name.type == .mount else { return }
         let options = item.setting.value.split(separator: ",").map(String.init)
@@ -119,10 +102,6 @@ enum MountSettings {
       }),
     UnitRule(
       nofail,
-      nearMisses: [
-        "# srv.mount\n[Mount]\nWhat=/dev/vdb1\nWhere=/srv\nOptions=nofail\n[Install]\nWantedBy=local-fs.target",
-        "# srv.mount\n[Mount]\nWhat=/dev/vdb1\nWhere=/srv\n[Install]\nRequiredBy=local-fs.target",
-      ],
       .unit { item, report in
         guard item.unit.name.type == .mount, let index = item.unit.index(of: .options),
           item.unit.settings[index].value.split(separator: ",").contains("nofail"),

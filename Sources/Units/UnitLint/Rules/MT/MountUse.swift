@@ -30,24 +30,9 @@ enum MountUse {
 
   static let rules = [
     UnitRule(
-      unordered,
-      nearMisses: [
-        mount("noatime") + "# a.service\n[Service]\nExecStart=/bin/a --data /srv/data/a\n[Install]\n"
-          + "WantedBy=multi-user.target",
-        mount("nofail") + "# a.service\n[Service]\nExecStart=/bin/a --data /srv/database\n[Install]\n"
-          + "WantedBy=multi-user.target",
-        mount("nofail")
-          + "# a.service\n[Service]\nWorkingDirectory=/srv/data/a\nExecStart=/bin/a /srv/data/a\n"
-          + "[Install]\nWantedBy=multi-user.target",
-      ], .host(checkPaths)),
+      unordered, .host(checkPaths)),
     UnitRule(
       unused,
-      nearMisses: [
-        "# srv-data.mount\n[Mount]\nWhat=/dev/vdb1\nWhere=/srv/data\n# srv-data.automount\n[Automount]\n"
-          + "Where=/srv/data\n[Install]\nWantedBy=local-fs.target",
-        "# srv-data.mount\n[Mount]\nWhat=/dev/vdb1\nWhere=/srv/data\n# a.service\n[Unit]\n"
-          + "RequiresMountsFor=/srv/data/a\n[Service]\nExecStart=/bin/a",
-      ],
       .unit { item, report in
         let unit = item.unit
         guard unit.name.type == .mount || unit.name.type == .swap, item.isKnown, let node = item.node,

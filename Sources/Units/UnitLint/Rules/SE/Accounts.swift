@@ -42,11 +42,6 @@ enum Accounts {
 
   static let missingRule = UnitRule(
     missing,
-    nearMisses: [
-      "[Service]\nUser=known\nGroup=known\nExecStart=/bin/true",
-      "[Service]\nDynamicUser=yes\nUser=app\nExecStart=/bin/true",
-      "[Service]\nUser=%i\nExecStart=/bin/true", "[Service]\nUser=1234\nGroup=5\nExecStart=/bin/true",
-    ],
     .units(having: [.user, .group, .supplementaryGroups]) { item, report in
       guard let accounts = item.context.settings.files.accounts, !item.unit.flag(.dynamicUser, false) else {
         return
@@ -61,7 +56,7 @@ enum Accounts {
     })
 
   static let nobodyRule = UnitRule(
-    nobody, nearMisses: ["[Service]\nUser=nobody-app\nExecStart=/bin/true"],
+    nobody,
     .settings(of: [.user, .group]) { item, report in
       guard item.setting.value == "nobody" || (item.setting.value == "nogroup" && item.setting.key == .group)
       else {
@@ -75,10 +70,6 @@ enum Accounts {
 
   static let dynamicRootRule = UnitRule(
     dynamicRoot,
-    nearMisses: [
-      "[Service]\nDynamicUser=yes\nUser=fresh\nExecStart=/bin/true",
-      "[Service]\nUser=root\nExecStart=/bin/true",
-    ],
     .units(having: [.dynamicUser]) { item, report in
       guard item.unit.flag(.dynamicUser, false), let index = item.unit.index(of: .user) else { return }
       let user = item.unit.settings[index].value
@@ -92,10 +83,6 @@ enum Accounts {
 
   static let powerfulGroupRule = UnitRule(
     powerfulGroup,
-    nearMisses: [
-      "[Service]\nUser=app\nGroup=app\nSupplementaryGroups=video audio\nExecStart=/a",
-      "[Service]\nGroup=docker\nExecStart=/a",
-    ],
     .units(having: [.group, .supplementaryGroups]) { item, report in
       guard item.account != .root else { return }
       for (index, word) in item.words(.group) + item.words(.supplementaryGroups)

@@ -63,14 +63,6 @@ enum Capabilities {
 
   static let lowPortRule = UnitRule(
     lowPort, traits: [.missesEntry],
-    nearMisses: [
-      "[Service]\nExecStart=/bin/serverd --port 80",
-      "[Service]\nUser=app\nExecStart=/bin/serverd --port 8080 --peer-port 80",
-      "[Service]\nUser=app\nExecStart=+/bin/serverd --port 80",
-      "[Service]\nUser=app\nAmbientCapabilities=cap_net_bind_service\nExecStart=/bin/serverd --listen :80",
-      "# a.service\n[Service]\nUser=app\nExecStart=/bin/serverd --port 80\n# a.socket\n[Socket]\nListenStream=80",
-    ],
-    fires: ["[Service]\nDynamicUser=yes\nExecStart=/bin/serverd --listen=0.0.0.0:443"],
     .command { item, report in
       // Of generated units PR086 tells, at the port.
       guard item.isMain, !item.unit.isGenerated, !item.keepsRoot, item.owner.account != .root,
@@ -93,13 +85,6 @@ enum Capabilities {
 
   static let outsideRule = UnitRule(
     outside, traits: [.missesEntry],
-    nearMisses: [
-      "[Service]\nUser=a\nCapabilityBoundingSet=CAP_NET_RAW\nCapabilityBoundingSet=CAP_CHOWN\nAmbientCapabilities=CAP_CHOWN\nExecStart=/a",
-      "[Service]\nUser=a\nCapabilityBoundingSet=~CAP_SYS_ADMIN\nAmbientCapabilities=CAP_CHOWN\nExecStart=/a",
-    ],
-    fires: [
-      "[Service]\nUser=a\nCapabilityBoundingSet=~CAP_CHOWN\nAmbientCapabilities=CAP_CHOWN\nExecStart=/a"
-    ],
     .units(having: [.ambientCapabilities]) { item, report in
       let allowed = capabilities(
         in: .capabilityBoundingSet, of: item.unit, initially: UnknownNames.capabilities)
@@ -118,11 +103,6 @@ enum Capabilities {
 
   static let notGivenRule = UnitRule(
     notGiven, traits: [.misses(.ambientCapabilities)],
-    nearMisses: [
-      "[Service]\nCapabilityBoundingSet=CAP_CHOWN\nExecStart=/a",
-      "[Service]\nUser=a\nCapabilityBoundingSet=\nExecStart=/a",
-      "[Service]\nUser=a\nCapabilityBoundingSet=CAP_CHOWN\nExecStartPre=+/b\nExecStart=/a",
-    ],
     .units(having: [.capabilityBoundingSet]) { item, report in
       guard item.account != .root, item.unit.name.type == .service, !item.unit.has(.ambientCapabilities),
         let index = item.unit.indices(of: .capabilityBoundingSet).first,
@@ -139,7 +119,6 @@ enum Capabilities {
 
   static let privateUsersRule = UnitRule(
     privateUsers,
-    nearMisses: ["[Service]\nUser=a\nPrivateUsers=no\nAmbientCapabilities=CAP_CHOWN\nExecStart=/a"],
     .units(having: [.privateUsers]) { item, report in
       guard item.isOn(.privateUsers), let index = item.unit.indices(of: .ambientCapabilities).first else {
         return
@@ -152,10 +131,6 @@ enum Capabilities {
 
   static let allRule = UnitRule(
     all,
-    nearMisses: [
-      "[Service]\nCapabilityBoundingSet=\nExecStart=/a",
-      "[Service]\nCapabilityBoundingSet=~CAP_SYS_ADMIN\nExecStart=/a",
-    ],
     .settings(of: [.capabilityBoundingSet, .ambientCapabilities]) { item, report in
       guard item.setting.value == "~" else { return }
       report.add(

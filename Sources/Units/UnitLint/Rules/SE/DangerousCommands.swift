@@ -46,12 +46,6 @@ enum DangerousCommands {
 
   static let stoppedRule = UnitRule(
     stopped,
-    nearMisses: [
-      "[Service]\nProtectKernelModules=no\nExecStartPre=/sbin/modprobe tun\nExecStart=/a",
-      "[Service]\nProtectKernelModules=yes\nExecStartPre=-/sbin/modprobe tun\nExecStart=/a",
-      "[Service]\nProtectKernelTunables=yes\nExecStartPre=/sbin/sysctl net.x\nExecStart=/a",
-    ],
-    fires: ["[Service]\nProtectKernelTunables=yes\nExecStartPre=/sbin/sysctl -w net.x=1\nExecStart=/a"],
     .units(having: [
       .protectKernelModules, .protectKernelTunables, .protectKernelLogs, .protectClock, .restrictRealtime,
       .restrictNamespaces, .privateDevices, .protectHostname,
@@ -75,11 +69,6 @@ enum DangerousCommands {
 
   static let openModesRule = UnitRule(
     openModes,
-    nearMisses: [
-      "[Service]\nExecStartPre=/bin/chmod 1777 /srv/tmp\nExecStart=/a",
-      "[Service]\nExecStartPre=/bin/chmod 0755 777\nExecStart=/a",
-    ],
-    fires: ["[Service]\nExecStartPre=/bin/chmod a+w /srv/x\nExecStart=/a"],
     .command { item, report in
       guard item.program == "chmod",
         let word = item.arguments.first(where: { $0.text.utf8.first != UInt8(ascii: "-") })
@@ -97,15 +86,6 @@ enum DangerousCommands {
 
   static let downloadRule = UnitRule(
     download,
-    nearMisses: [
-      "[Service]\nExecStart=/bin/sh -c 'curl -fs https://a/b -o /x'",
-      "[Service]\nExecStart=/usr/bin/curl -fsS https://a/health",
-      "[Service]\nExecStart=/bin/sh -c 'curl -s http://localhost/x | grep sh'",
-    ],
-    fires: [
-      "[Service]\nExecStart=/usr/bin/curl --insecure https://a.example/x",
-      "[Service]\nExecStart=/usr/bin/wget --no-check-certificate https://a/b",
-    ],
     .command { item, report in
       if let (_, script) = item.script, script.text.contains("curl ") || script.text.contains("wget ") {
         let parts = script.text.split(separator: "|").dropFirst().map {
@@ -132,11 +112,6 @@ enum DangerousCommands {
 
   static let containerRule = UnitRule(
     container,
-    nearMisses: [
-      "[Service]\nExecStart=/usr/bin/docker run -v /srv/a:/a app:1",
-      "[Service]\nExecStart=/usr/bin/docker ps --privileged",
-    ],
-    fires: ["[Service]\nExecStart=/usr/bin/docker run -v /var/run/docker.sock:/var/run/docker.sock app:1"],
     .command { item, report in
       guard ["docker", "podman", "nerdctl"].contains(item.program), item.hasArgument("run", "create") else {
         return
@@ -162,10 +137,6 @@ enum DangerousCommands {
 
   static let flagsRule = UnitRule(
     flags,
-    nearMisses: [
-      "[Service]\nExecStart=/bin/serverd --insecure=false --auth none",
-      "[Service]\nExecStart=/usr/bin/curl --insecure https://localhost/",
-    ],
     .command { item, report in
       guard item.program != "curl", item.program != "wget",
         let word = item.arguments.first(where: { unprotected.contains($0.text) })

@@ -41,7 +41,7 @@ enum FilePermissions {
     ignoreWhen: "Another unit or command creates the path before the service starts.")
 
   static let secretFileRule = UnitRule(
-    secretFile, nearMisses: ["[Service]\nEnvironmentFile=/etc/app/known.env\nExecStart=/bin/true"],
+    secretFile,
     .settings(of: [.environmentFile]) { item, report in
       guard let text = EnvironmentText(item), let file = item.context.settings.files.file(text.path),
         file.mode & 0o004 != 0,
@@ -57,15 +57,6 @@ enum FilePermissions {
 
   static let exposedProgramRule = UnitRule(
     exposedProgram,
-    nearMisses: [
-      "[Service]\nExecStart=/opt/known/server", "[Service]\nUser=app\nExecStart=/home/app/bin/x",
-      "[Service]\nExecStart=/opt/never/looked/at",
-      "[Service]\nPrivateTmp=yes\nExecStartPre=/bin/fetch /tmp/x\nExecStart=/tmp/x",
-    ],
-    fires: [
-      "[Service]\nExecStart=/tmp/x", "[Service]\nExecStart=/home/app/bin/x",
-      "[Service]\nExecStart=/opt/known/shared/x",
-    ],
     .command { item, report in
       let program = item.command.program
       guard program.utf8.first == UInt8(ascii: "/") else { return }
@@ -105,13 +96,6 @@ enum FilePermissions {
 
   static let noPathRule = UnitRule(
     noPath,
-    nearMisses: [
-      "[Service]\nReadWritePaths=/opt/known/data /run/app\nExecStart=/bin/true",
-      "[Service]\nReadWritePaths=/opt/never/looked\nExecStart=/a",
-      "[Service]\nStateDirectory=made\nReadWritePaths=/var/lib/made\nExecStart=/bin/true",
-      "[Service]\nWorkingDirectory=-/opt/known/missing\nExecStart=/bin/true",
-    ],
-    fires: ["[Service]\nWorkingDirectory=/opt/known/missing\nExecStart=/bin/true"],
     .units(having: [
       .readWritePaths, .readOnlyPaths, .inaccessiblePaths, .execPaths, .noExecPaths, .bindPaths,
       .bindReadOnlyPaths,

@@ -79,11 +79,6 @@ enum IneffectiveSandbox {
 
   static let allowedRule = UnitRule(
     allowed,
-    nearMisses: [
-      "[Service]\nIPAddressDeny=any\nIPAddressAllow=localhost\nExecStart=/a",
-      "[Service]\nSlice=closed.slice\nIPAddressAllow=localhost\nExecStart=/a",
-    ],
-    fires: ["[Service]\nSocketBindAllow=80\nExecStart=/a"],
     .units(having: [.ipAddressAllow, .socketBindAllow]) { item, report in
       for (allow, deny) in [
         (SettingKey.ipAddressAllow, SettingKey.ipAddressDeny), (.socketBindAllow, .socketBindDeny),
@@ -101,10 +96,6 @@ enum IneffectiveSandbox {
 
   static let architecturesRule = UnitRule(
     architectures,
-    nearMisses: [
-      "[Service]\nSystemCallFilter=@mount\nSystemCallArchitectures=native\nExecStart=/a",
-      "[Service]\nSystemCallFilter=\nExecStart=/a",
-    ],
     .units(having: [.systemCallFilter]) { item, report in
       guard let index = item.unit.indices(of: .systemCallFilter).first,
         !item.unit.has(.systemCallArchitectures),
@@ -119,12 +110,6 @@ enum IneffectiveSandbox {
 
   static let orderRule = UnitRule(
     order, traits: [.missesEntry],
-    nearMisses: [
-      "[Service]\nSystemCallFilter=@system-service\nSystemCallFilter=~@mount\nExecStart=/a",
-      "[Service]\nSystemCallFilter=~@mount\nSystemCallFilter=\nSystemCallFilter=@system-service\nExecStart=/a",
-      "[Service]\nSystemCallFilter=~@mount\nSystemCallFilter=umount2\nExecStart=/a",
-      "[Service]\nSystemCallFilter=~@privileged\nSystemCallFilter=@chown\nExecStart=/a",
-    ],
     .units(having: [.systemCallFilter]) { item, report in
       let lines = item.unit.indices(of: .systemCallFilter)
       guard let first = lines.first, item.unit.settings[first].value.hasPrefix("~"),
@@ -145,11 +130,6 @@ enum IneffectiveSandbox {
 
   static let writableRule = UnitRule(
     writable,
-    nearMisses: [
-      "[Service]\nProtectSystem=full\nReadWritePaths=/etc/a\nExecStart=/a",
-      "[Service]\nDynamicUser=yes\nReadWritePaths=/srv/a\nExecStart=/a",
-      "[Service]\nReadOnlyPaths=/srv\nReadWritePaths=/srv/a\nExecStart=/a",
-    ],
     .units(having: [.readWritePaths]) { item, report in
       let closing: [SettingKey] = [
         .protectSystem, .protectHome, .readOnlyPaths, .inaccessiblePaths, .temporaryFileSystem,
@@ -166,7 +146,7 @@ enum IneffectiveSandbox {
     })
 
   static let executableRule = UnitRule(
-    executable, nearMisses: ["[Service]\nNoExecPaths=/srv\nExecPaths=/srv/a\nExecStart=/a"],
+    executable,
     .units(having: [.execPaths]) { item, report in
       guard let index = item.unit.indices(of: .execPaths).first, !item.unit.has(.noExecPaths),
         item.unit.hasFile
@@ -179,12 +159,6 @@ enum IneffectiveSandbox {
 
   static let ownProgramRule = UnitRule(
     ownProgram,
-    nearMisses: [
-      "[Service]\nNoExecPaths=/\nExecPaths=/usr /bin\nExecStart=/usr/bin/a",
-      "[Service]\nNoExecPaths=/srv\nExecStart=+/srv/a\nExecStartPre=/bin/x",
-      "[Service]\nInaccessiblePaths=-/srv/data\nExecStart=/srv/app/a",
-    ],
-    fires: ["[Service]\nInaccessiblePaths=/opt\nExecStart=/opt/app/a"],
     .units(having: [.noExecPaths, .inaccessiblePaths]) { item, report in
       guard !item.unit.has(.rootDirectory), !item.unit.has(.bindPaths), !item.unit.has(.bindReadOnlyPaths)
       else { return }
@@ -205,11 +179,6 @@ enum IneffectiveSandbox {
 
   static let undoneRule = UnitRule(
     undone,
-    nearMisses: [
-      "[Service]\nProtectSystem=strict\nReadWritePaths=/etc/app /usr/local/x\nExecStart=/a",
-      "[Service]\nProtectSystem=yes\nReadWritePaths=/etc\nExecStart=/a",
-      "[Service]\nProtectSystem=strict\nReadWritePaths=/etc\nExecStart=/a",
-    ],
     .units(having: [.readWritePaths]) { item, report in
       // The other levels mount /usr itself, which then stays read-only: SE011 says so.
       guard item.unit.value(.protectSystem) == "strict" else { return }
@@ -222,7 +191,7 @@ enum IneffectiveSandbox {
     })
 
   static let joinedRule = UnitRule(
-    joined, nearMisses: ["[Unit]\nJoinsNamespaceOf=a.service\n[Service]\nPrivateNetwork=yes\nExecStart=/a"],
+    joined,
     .units(having: [.joinsNamespaceOf]) { item, report in
       let isPrivate = [SettingKey.privateNetwork, .privateTmp, .privateIPC, .privateUsers].contains(
         where: item.isOn)

@@ -49,12 +49,6 @@ enum Sandboxes {
 
   static let readOnlyRule = UnitRule(
     readOnly, traits: [.missesEntry],
-    nearMisses: [
-      "[Service]\nProtectSystem=strict\nStateDirectory=app\nExecStart=/bin/serverd --data-dir=/var/lib/app",
-      "[Service]\nProtectSystem=full\nExecStart=/bin/serverd --data-dir /srv/app",
-      "[Service]\nProtectSystem=strict\nExecStart=/bin/serverd --data-dir /tmp/x --data-dir /run",
-      "[Service]\nProtectSystem=strict\nBindPaths=/big:/srv\nExecStart=+/bin/serverd --data-dir /opt",
-    ],
     .units(having: [.protectSystem]) { item, report in
       guard let level = item.unit.value(.protectSystem), item.unit.name.type == .service else { return }
       let isStrict = level == "strict"
@@ -88,20 +82,6 @@ enum Sandboxes {
 
   static let contradictionRule = UnitRule(
     contradiction,
-    nearMisses: [
-      "[Service]\nProtectHome=read-only\nExecStart=/home/app/bin/serverd",
-      "[Service]\nProtectHome=yes\nExecStart=/opt/home/x\nExecStartPre=+/home/a/x",
-      "[Service]\nPrivateDevices=yes\nDeviceAllow=/dev/null rw\nExecStart=/a",
-      "[Service]\nPrivateTmp=no\nListenStream=/tmp/x\nExecStart=/a",
-      "[Service]\nNoNewPrivileges=no\nExecStart=/usr/bin/sudo /a",
-    ],
-    fires: [
-      "[Service]\nPrivateDevices=yes\nDeviceAllow=/dev/sda rw\nExecStart=/a",
-      "[Service]\nNoNewPrivileges=yes\nExecStart=/usr/bin/sudo /a",
-      "[Service]\nProtectHome=tmpfs\nWorkingDirectory=/home/app\nExecStart=/a",
-      "[Service]\nPrivateNetwork=yes\nExecStart=/bin/serverd --listen 0.0.0.0:80",
-      "[Service]\nPrivateTmp=yes\nExecStart=/bin/serverd --socket /tmp/app.sock",
-    ],
     .units(having: [
       .protectHome, .privateDevices, .noNewPrivileges, .privateNetwork, .privateTmp, .readWritePaths,
     ]) {
@@ -115,11 +95,6 @@ enum Sandboxes {
 
   static let compilerRule = UnitRule(
     compiler,
-    nearMisses: [
-      "[Service]\nMemoryDenyWriteExecute=yes\nExecStart=/usr/bin/python3 /srv/a.py",
-      "[Service]\nMemoryDenyWriteExecute=no\nExecStart=/usr/bin/java -jar /a.jar",
-      "[Service]\nMemoryDenyWriteExecute=yes\nExecStart=/usr/bin/node --jitless /srv/a.js",
-    ],
     .units(having: [.memoryDenyWriteExecute]) { item, report in
       guard item.unit.flag(.memoryDenyWriteExecute, false),
         let index = item.unit.index(of: .memoryDenyWriteExecute)
@@ -145,15 +120,6 @@ enum Sandboxes {
 
   static let noUnixSocketsRule = UnitRule(
     noUnixSockets, traits: [.missesEntry],
-    nearMisses: [
-      "[Service]\nType=notify\nRestrictAddressFamilies=AF_INET\nRestrictAddressFamilies=AF_UNIX\nExecStart=/a",
-      "[Service]\nType=notify\nRestrictAddressFamilies=~AF_PACKET\nExecStart=/a",
-      "[Service]\nRestrictAddressFamilies=AF_INET\nExecStart=/a",
-    ],
-    fires: [
-      "[Service]\nType=notify\nRestrictAddressFamilies=~AF_UNIX\nExecStart=/a",
-      "[Service]\nType=notify\nRestrictAddressFamilies=none\nExecStart=/a",
-    ],
     .units(having: [.restrictAddressFamilies]) { item, report in
       guard let type = item.unit.value(.type), ["notify", "notify-reload", "dbus"].contains(type),
         let index = item.unit.indices(of: .restrictAddressFamilies).first

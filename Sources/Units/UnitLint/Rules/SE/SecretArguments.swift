@@ -31,21 +31,6 @@ enum SecretArguments {
 
   static let argumentRule = UnitRule(
     argument, traits: [.restsOnKeptWords],
-    nearMisses: [
-      "[Service]\nExecStart=/bin/serverd --token-file /run/token --password-file=/x --secret=${SECRET_FILE} --key %d/key",
-      "[Service]\nExecStart=/bin/serverd --initial-cluster-token a --keyspace a --token-ttl 5m --password-policy strict",
-      "[Service]\nExecStart=/bin/systemctl --no-ask-password stop a.service",
-      "[Service]\nExecStart=/bin/serverd --private-key key.pem --token=env:TOKEN",
-      "[Service]\nExecStart=/usr/bin/podman run --secret db,type=env -e DB_PASSWORD -e TOKEN_FILE=/run/a app:1",
-      "[Service]\nExecStart=/usr/bin/env TOKEN=${A} /bin/serverd --network-passphrase ${NETWORK}",
-      "[Service]\nExecStart=/bin/sh -c 'TOKEN=$(cat /run/a) exec a'\nExecStop=/bin/sh -c 'TOKEN=$A exec b'",
-      "[Service]\nExecStart=/bin/serverd --tls-private-key ${A} --es.client-private-key ${B}",
-      "[Service]\nExecStart=/bin/serverd --token $TOKEN_FILE --jwt-secret ${DATA}/jwt --password a.enc --max-token 512",
-    ],
-    fires: [
-      "[Service]\nExecStart=/usr/bin/docker run -e DB_PASSWORD=${DB_PASSWORD} app:1",
-      "[Service]\nExecStart=/bin/serverd --token ${APP_FILES_TOKEN}",
-    ],
     .command { item, report in
       for (position, word) in item.arguments.enumerated() {
         let (name, joined) = word.flagAndValue
@@ -83,11 +68,6 @@ enum SecretArguments {
 
   static let urlRule = UnitRule(
     url, traits: [.restsOnKeptWords],
-    nearMisses: [
-      "[Service]\nExecStart=/bin/serverd --db postgres://app@db:5432/app --other nats://${NODE}:4222@x",
-      "[Service]\nExecStart=/bin/serverd --api http://@host@:@port@/v1",
-    ],
-    fires: ["[Service]\nExecStart=/bin/serverd --db postgres://app:p@ss@db/app"],
     .values(of: [.exec, .environ]) { item, report in
       guard item.setting.value.utf8.contains(UInt8(ascii: "@")), item.setting.value.contains("://") else {
         return
@@ -111,15 +91,6 @@ enum SecretArguments {
 
   static let environmentRule = UnitRule(
     environment, traits: [.restsOnSecretName],
-    nearMisses: [
-      "[Service]\nEnvironment=DB_PASSWORD_FILE=/run/pw TOKEN_TTL=5 S3_ACCESS_KEY=app PUBLIC_API_KEY=a SECRET=\nExecStart=/bin/true",
-      "[Service]\nEnvironment=USE_TOKEN=a PASSWORD=none PROXY_PASS=http://127.0.0.1\nExecStart=/bin/true",
-      "[Service]\nEnvironment=API_KEY=op://Team/db/key DB_SECRET=arn:aws:ssm:db TOKEN=${TOKEN}\nExecStart=/bin/true",
-    ],
-    fires: [
-      "[Service]\nEnvironment=PASSWORD=$ecret\nExecStart=/bin/true",
-      "[Service]\nEnvironment=WG_CLIENT_PRIVATE_KEY=c2VjcmV0\nExecStart=/bin/true",
-    ],
     .settings(of: [.environment]) { item, report in
       for word in UnitWords.split(item.setting.value, .command).words {
         let parts = word.text.split(separator: "=", maxSplits: 1)

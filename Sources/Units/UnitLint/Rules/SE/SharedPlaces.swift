@@ -45,10 +45,6 @@ enum SharedPlaces {
 
   static let credentialRule = UnitRule(
     credential,
-    nearMisses: [
-      "[Service]\nSetCredential=mode:fast\nExecStart=/a",
-      "[Service]\nSetCredential=db-password:\nExecStart=/a",
-    ],
     .settings(of: [.setCredential]) { item, report in
       let name = item.setting.value.prefix { $0 != ":" }
       let value = item.setting.value.dropFirst(name.count + 1)
@@ -63,10 +59,6 @@ enum SharedPlaces {
 
   static let socketRule = UnitRule(
     socket,
-    nearMisses: [
-      "# a.socket\n[Socket]\nListenStream=/tmp/.X11-unix/X0\n# a.service\n[Service]\nExecStart=/a",
-      "# a.socket\n[Socket]\nListenStream=/run/tmp/a\n# a.service\n[Service]\nExecStart=/a",
-    ],
     .settings(of: [.listenStream, .listenDatagram, .listenSequentialPacket, .listenFIFO]) { item, report in
       let path = item.setting.value
       guard path.isBelow("/tmp") || path.isBelow("/var/tmp"), !path.hasPrefix("/tmp/.") else { return }
@@ -77,10 +69,6 @@ enum SharedPlaces {
 
   static let outputRule = UnitRule(
     output,
-    nearMisses: [
-      "[Service]\nStandardOutput=file:/var/log/a.log\nExecStart=/a",
-      "[Service]\nStandardOutput=journal\nExecStart=/a",
-    ],
     .settings(of: [.standardOutput, .standardError]) { item, report in
       guard let colon = item.setting.value.firstIndex(of: ":") else { return }
       let path = String(item.setting.value[item.setting.value.index(after: colon)...])
@@ -96,10 +84,6 @@ enum SharedPlaces {
 
   static let modeRule = UnitRule(
     mode,
-    nearMisses: [
-      "# a.socket\n[Socket]\nListenStream=80\nSocketMode=0777\n# a.service\n[Service]\nExecStart=/a",
-      "# a.socket\n[Socket]\nListenStream=/run/a\nSocketMode=0660\n# a.service\n[Service]\nExecStart=/a",
-    ],
     .settings(of: [.socketMode]) { item, report in
       guard let bits = UnitFileModes.mode(item.setting.value), bits & 0o002 != 0,
         item.unit.values(.listenStream).contains(where: { $0.hasPrefix("/") })

@@ -50,7 +50,7 @@ enum UnitFileModes {
     })
 
   static let openMaskRule = UnitRule(
-    openMask, nearMisses: ["[Service]\nUMask=0022\nExecStart=/a", "[Service]\nUMask=077\nExecStart=/a"],
+    openMask,
     .settings(of: [.uMask]) { item, report in
       guard let mask = mode(item.setting.value), mask & 0o002 == 0 else { return }
       report.add(
@@ -60,10 +60,6 @@ enum UnitFileModes {
 
   static let modeAsMaskRule = UnitRule(
     modeAsMask,
-    nearMisses: [
-      "[Service]\nUMask=0137\nExecStart=/a", "[Service]\nUMask=0077\nExecStart=/a",
-      "[Service]\nUMask=0777\nProtectSystem=strict\nExecStart=/a",
-    ],
     .settings(of: [.uMask]) { item, report in
       guard let mask = mode(item.setting.value), mask & 0o600 != 0 else { return }
       // In the sandbox of a service that creates no files, this is meant.
@@ -81,11 +77,6 @@ enum UnitFileModes {
 
   static let directoryRule = UnitRule(
     directory,
-    nearMisses: [
-      "[Service]\nStateDirectory=a\nStateDirectoryMode=0700\nExecStart=/a",
-      "[Service]\nRuntimeDirectory=a\nRuntimeDirectoryMode=01777\nExecStart=/a",
-    ],
-    fires: ["[Service]\nRuntimeDirectory=a\nRuntimeDirectoryMode=0600\nExecStart=/a"],
     .settings(of: [
       .stateDirectoryMode, .cacheDirectoryMode, .logsDirectoryMode, .runtimeDirectoryMode,
       .configurationDirectoryMode,

@@ -14,7 +14,7 @@ enum BlankAfterBackslash {
     instead: "[Service]\nExecStart=/bin/echo one \\\n  two")
 
   static let unitRule = UnitRule(
-    rule, nearMisses: ["[Service]\nExecStart=/bin/echo one \\\n  two"],
+    rule,
     .file { item, report in
       for assignment in item.source.assignments where assignment.value.utf8.last == UInt8(ascii: "\\") {
         let bytes = item.source.bytes

@@ -20,11 +20,6 @@ enum CommandQuoting {
 
   static let unitRule = UnitRule(
     rule, splits: [escape], traits: [.restsOnKeptWords, .restsOnContinuedLines],
-    nearMisses: [
-      "[Service]\nExecStart=/bin/echo \"a\\tb\" 'c\"d'",
-      "[Service]\nType=oneshot\nExecStart=/usr/bin/find /srv/x -exec rm {} \\; -print",
-    ],
-    fires: ["[Service]\nExecStart=/bin/a\nReadWritePaths=/srv/a \"/srv/b c"],
     .values(of: [.exec, .environ, .paths, .bindPaths, .url, .units, .other]) { item, report in
       guard let kind = item.setting.kind,
         item.setting.value.utf8.contains(where: {

@@ -15,8 +15,6 @@ enum ConditionPaths {
 
   static let unitRule = UnitRule(
     rule,
-    nearMisses: ["[Unit]\nConditionPathExists=| ! /srv/My Data - old\n[Service]\nExecStart=/bin/true"],
-    fires: ["[Unit]\nAssertFileIsExecutable=/bin/check --quiet\n[Service]\nExecStart=/bin/true"],
     .values(of: [.condition]) { item, report in
       let path = item.setting.value.drop { "|! ".contains($0) }
       guard path.hasPrefix("/"), [" /", " !/", " |/", " --"].contains(where: path.contains),

@@ -17,11 +17,6 @@ enum DeprecatedDirectives {
 
   static let unitRule = UnitRule(
     rule, traits: [.restsOnName],
-    nearMisses: [
-      "[Unit]\nStartLimitIntervalSec=5\n[Service]\nExecStart=/bin/true\nStandardOutput=journal",
-      "[Service]\nExecStart=/bin/true\nIOWeight=100\nReadOnlyPaths=/etc",
-    ],
-    fires: ["[Service]\nExecStart=/bin/true\nReadOnlyDirectories=/etc"],
     .setting { item, report in
       guard let kind = item.setting.kind else { return }
       if kind == .output {

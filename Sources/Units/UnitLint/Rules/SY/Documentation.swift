@@ -12,10 +12,6 @@ enum Documentation {
 
   static let unitRule = UnitRule(
     rule, traits: [.wasWarning],
-    nearMisses: [
-      "[Unit]\nDocumentation=man:a(8) https://example.org file:///usr/share/doc/a file:/usr/a info:a\n[Service]\nExecStart=/bin/true",
-      "[Unit]\nDocumentation=\n[Service]\nExecStart=/bin/true",
-    ],
     .values(of: [.url]) { item, report in
       for word in UnitWords.split(item.setting.value, .names).words where !isAddress(word.text) {
         report.add(

@@ -32,9 +32,6 @@ enum FileNames {
 
   static let unreadRule = UnitRule(
     unread, splits: [copy],
-    nearMisses: [
-      "# app.service\n[Service]\nExecStart=/bin/true", "# app.service.d/override\n[Service]\nNice=1",
-    ],
     .host { context, report in report.merge(unreadFiles(of: context.set, asked: context.asked)) })
 
   /// Copies and templates are made by programs and on purpose; what an editor added was meant to be a unit.
@@ -64,10 +61,6 @@ enum FileNames {
 
   static let unitRule = UnitRule(
     rule,
-    nearMisses: [
-      "# a@b@c.service\n[Service]\nExecStart=/bin/true",
-      "# a:b_c.d\\x2de.service\n[Service]\nExecStart=/bin/true",
-    ],
     .host { context, report in
       for entry in context.set.leftOver where !entry.path.utf8.contains(UInt8(ascii: "/")) {
         if let asked = context.asked, !asked.contains(entry.source) { continue }

@@ -20,11 +20,6 @@ enum InlineComment {
 
   static let unitRule = UnitRule(
     rule, splits: [kept], traits: [.spoilsValue, .wasWarning],
-    nearMisses: [
-      "[Unit]\nDescription=Worker # 3\n[Service]\nExecStart=/bin/sh -c 'echo a # b'",
-      "[Service]\nExecStart=/bin/true a ; /bin/true b\nType=oneshot",
-      "[Service]\nExecStart=/bin/echo --color #fff",
-    ],
     .setting { item, report in
       guard let kind = item.setting.kind, let start = start(of: item.setting.value, kind) else {
         return

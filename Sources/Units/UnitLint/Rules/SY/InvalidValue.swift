@@ -34,14 +34,6 @@ enum InvalidValue {
 
   static let unitRule = UnitRule(
     rule, traits: [.judgesValue, .wasWarning],
-    nearMisses: [
-      "[Service]\nExecStart=/bin/true\nRemainAfterExit=on\nTimeoutStopSec=infinity\nRestartSec=1min 30s",
-      "[Service]\nExecStart=/bin/true\nMemoryMax=50%\nMemoryHigh=1.5G\nTasksMax=10%\nCPUQuota=12.5%\nUMask=077",
-      "[Service]\nExecStart=/bin/true\nLimitNOFILE=1024:infinity\nLimitAS=4G\nKillSignal=RTMIN+3\nNice=-20",
-      "# a.socket\n[Socket]\nListenStream=[::1]:80\nListenStream=127.0.0.1:80\nListenStream=@a\nListenStream=8080\n# a.service\n[Service]\nExecStart=/a",
-      "[Service]\nExecStart=/bin/true\nProtectSystem=yes\nProtectHome=tmpfs\nPrivateTmp=1",
-    ],
-    fires: ["[Service]\nExecStart=/bin/true\nUMask=0899", "[Service]\nExecStart=/bin/true\nKillSignal=FOO"],
     .setting { item, report in
       if let finding = finding(in: item) { report.add(finding) }
     })
@@ -102,7 +94,6 @@ enum InvalidValue {
 
   static let newerRule = UnitRule(
     newer, splits: [recent], traits: [.wasWarning],
-    nearMisses: ["[Service]\nType=notify\nExecStart=/a\nPrivateTmp=yes"],
     .setting { item, report in
       guard let since = version(of: item),
         since > item.context.settings.systemdVersion

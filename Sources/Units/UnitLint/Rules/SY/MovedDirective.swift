@@ -22,7 +22,6 @@ enum MovedDirective {
 
   static let unitRule = UnitRule(
     rule, splits: [former], traits: [.restsOnName, .wasWarning],
-    nearMisses: ["[Unit]\nStartLimitBurst=3\n[Service]\nExecStart=/bin/true"],
     .setting { item, report in
       guard item.setting.section == .service, item.setting.name.hasPrefix("StartLimit"),
         !DirectiveCatalogue.standard.directives(named: item.setting.name).isEmpty

@@ -14,11 +14,6 @@ enum RelativePaths {
 
   static let unitRule = UnitRule(
     rule, traits: [.judgesValue, .wasWarning],
-    nearMisses: [
-      "[Service]\nExecStart=/bin/true\nWorkingDirectory=-/srv/app\nReadWritePaths=-/a +/b \"/c d\" %h/x",
-      "[Service]\nExecStart=/bin/true\nWorkingDirectory=~\nBindPaths=/a:/b -/c\nEnvironmentFile=-/etc/default/x",
-      "# a.swap\n[Swap]\nWhat=UUID=1234",
-    ],
     .values(of: [.path, .file, .paths, .bindPaths, .other, .output]) { item, report in
       guard let kind = item.setting.kind, !item.setting.value.isEmpty else { return }
       switch kind {
@@ -100,7 +95,6 @@ enum AbsoluteDirectories {
 
   static let unitRule = UnitRule(
     rule, traits: [.judgesValue, .wasWarning],
-    nearMisses: ["[Service]\nExecStart=/bin/true\nStateDirectory=app app/data\nLogsDirectory=%N"],
     .settings(of: [
       .stateDirectory, .cacheDirectory, .logsDirectory, .runtimeDirectory, .configurationDirectory,
     ]) { item, report in

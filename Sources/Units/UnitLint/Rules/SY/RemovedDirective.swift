@@ -13,9 +13,6 @@ enum RemovedDirective {
 
   static let unitRule = UnitRule(
     rule, traits: [.restsOnName, .wasWarning],
-    nearMisses: [
-      "[Service]\nMemoryMax=1G\nExecStart=/bin/true", "[Service]\nCPUWeight=10\nExecStart=/bin/true",
-    ],
     .setting { item, report in
       let version = item.context.settings.systemdVersion
       if version >= 258, item.setting.kind == .exec,

@@ -23,10 +23,6 @@ enum RepeatedLines {
 
   static let lineRule = UnitRule(
     line,
-    nearMisses: [
-      "[Service]\nType=oneshot\nExecStart=/bin/true a\nExecStart=\nExecStart=/bin/true a",
-      "[Service]\nType=oneshot\nExecStart=/bin/true a\nExecStartPre=/bin/true a",
-    ],
     .file { item, report in
       let repeated = rowsSetTwice(item.fragment)
       guard !repeated.isEmpty else { return }
@@ -55,7 +51,7 @@ enum RepeatedLines {
     })
 
   static let sectionRule = UnitRule(
-    section, nearMisses: ["[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=a.target"],
+    section,
     .file { item, report in
       var seen: [String: Range<Int>] = [:]
       for section in item.source.sections {

@@ -13,14 +13,6 @@ enum RepeatedSetting {
 
   static let unitRule = UnitRule(
     rule,
-    nearMisses: [
-      "# a.path\n[Path]\nPathChanged=/a\nPathChanged=/b\n[Install]\nWantedBy=paths.target\n"
-        + "# a.service\n[Service]\nExecStart=/bin/true",
-      "[Service]\nType=oneshot\nExecStart=/bin/true\nExecStart=/bin/true x\nUser=a\nUser=a",
-      "[Service]\nExecStart=/bin/true\nRestrictRealtime=yes\nRestrictRealtime=true\nRestartSec=60\nRestartSec=1min",
-      "[Service]\nExecStart=/bin/true\nUMask=027\nUMask=0027\nKillSignal=INT\nKillSignal=SIGINT",
-    ],
-    fires: ["[Service]\nExecStart=/bin/true\nRestrictRealtime=yes\nRestrictRealtime=false"],
     .unit { item, report in
       for fragment in item.unit.fragments where item.context.isAsked(fragment) {
         let repeated = fragment.repeatedRows

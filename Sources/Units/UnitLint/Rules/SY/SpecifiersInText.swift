@@ -30,17 +30,6 @@ enum SpecifiersInText {
 
   static let formatRule = UnitRule(
     format, traits: [.restsOnKeptWords],
-    nearMisses: [
-      "[Service]\nExecStart=/bin/sh -c 'date +%%Y; printf \"%%s\" a'",
-      "[Service]\nExecStart=/bin/serverd --name %H --id %m",
-      "[Service]\nExecStart=/bin/curl -w %{http_code} http://a/b%20c",
-      "[Service]\nExecStart=/bin/printf 'started %%s' %n",
-      "[Service]\nExecStart=/bin/sh -c 'date +%%F > /var/log/%n-%H.log'",
-    ],
-    fires: [
-      "[Service]\nExecStart=/bin/tar cf /srv/%Y-%m-%d.tar /etc",
-      "[Service]\nExecStart=/bin/sh -c 'echo \"$(date -d yesterday \"+%a %b\")\"'",
-    ],
     .command { item, report in
       var before = String(item.program)
       for (text, range) in item.arguments.map({ ($0.text, $0.range) }) {
@@ -63,11 +52,6 @@ enum SpecifiersInText {
 
   static let managerRule = UnitRule(
     manager,
-    nearMisses: [
-      "[Service]\nExecStart=/bin/serverd --home %h",
-      "[Service]\nUser=app\nExecStart=/bin/serverd --name %n %%h",
-      "[Service]\nUser=root\nExecStart=/bin/serverd --home %h",
-    ],
     .units(having: [.user]) { item, report in
       guard case .named = item.account, item.runner != .user else { return }
       for (index, setting) in item.unit.settings.enumerated() {

@@ -43,10 +43,6 @@ enum SettingBeforeSection {
 
   static let unitRule = UnitRule(
     rule, traits: [.restsOnName, .restsOnFileStart, .wasWarning],
-    nearMisses: [
-      "# comment\n\n[Service]\nExecStart=/bin/true", "[Unit\nDescription=a\n[Service]\nExecStart=/bin/true",
-    ],
-    fires: ["Description=a\n[Service\nExecStart=/bin/true"],
     .file { item, report in
       guard item.source.assignments.first?.section == nil else { return }
       // Below a malformed header, SY009 says what is wrong.
@@ -80,7 +76,7 @@ enum LineWithoutEquals {
   private static let leftovers = ["EOF", "EOL", "EOT", "```", "---", "// "]
 
   static let unitRule = UnitRule(
-    rule, traits: [.restsOnLineAbove, .wasWarning], nearMisses: ["[Service]\n; two\n\nExecStart=/bin/true"],
+    rule, traits: [.restsOnLineAbove, .wasWarning],
     .file { item, report in
       var former: UnitSource.Element?
       for element in item.source.elements {

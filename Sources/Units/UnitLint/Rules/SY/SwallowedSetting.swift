@@ -14,12 +14,6 @@ enum SwallowedSetting {
 
   static let unitRule = UnitRule(
     rule, traits: [.restsOnKeptWords, .restsOnContinuedLines],
-    nearMisses: [
-      "[Service]\nExecStart=/bin/serverd \\\n  --restart=always \\\n  Restarts=3",
-      "[Service]\nExecStart=/bin/serverd Restart=always",
-      "[Service]\nExecStart=/usr/bin/ssh -o \\\n  User=a host",
-      "[Service]\nEnvironment=A=1 \\\n  B=2\nExecStart=/bin/true",
-    ],
     .setting { item, report in
       guard item.setting.kind != .string, item.setting.value.utf8.contains(UInt8(ascii: "=")),
         let source = item.fragment.source, let number = item.setting.assignment,
@@ -73,7 +67,7 @@ enum DanglingContinuation {
     instead: "[Service]\nExecStart=/bin/serverd \\\n  --port 80\n\nRestart=always")
 
   static let unitRule = UnitRule(
-    rule, nearMisses: ["[Service]\nExecStart=/bin/serverd \\\n  --port 80\n\nRestart=always"],
+    rule,
     .file { item, report in
       let bytes = item.source.bytes
       for element in item.source.elements {

@@ -12,9 +12,6 @@ enum UnknownArchitecture {
 
   static let unitRule = UnitRule(
     rule, traits: [.judgesValue],
-    nearMisses: [
-      "[Unit]\nConditionArchitecture=|!arm64-be\nConditionArchitecture=\n[Service]\nExecStart=/bin/true"
-    ],
     .values(of: [.condition]) { item, report in
       let name = String(item.setting.value.drop { "|! ".contains($0) })
       guard item.setting.name.hasSuffix("Architecture"), !name.isEmpty, !name.contains("%"),

@@ -15,9 +15,6 @@ enum UnknownDirective {
 
   static let unitRule = UnitRule(
     rule, traits: [.restsOnName, .wasWarning],
-    nearMisses: [
-      "[Service]\nExecStart=/bin/true\nX-Owner=ops", "[X-Own]\nAnything=1\n[Unit]\nDescription=a",
-    ],
     .setting { item, report in
       guard item.setting.directive == nil, let section = item.setting.section,
         !item.setting.name.hasPrefix("X-"),

@@ -19,12 +19,6 @@ enum UnknownNames {
 
   static let unitRule = UnitRule(
     rule, splits: [capability], traits: [.judgesValue, .dropsWord, .wasWarning],
-    nearMisses: [
-      "[Service]\nExecStart=/bin/true\nCapabilityBoundingSet=~cap_sys_admin CAP_NET_RAW 12",
-      "[Service]\nExecStart=/bin/true\nSystemCallFilter=~@mount:EPERM @obsolete open:ENOSYS",
-      "[Service]\nExecStart=/bin/true\nRestrictAddressFamilies=none\nRestrictNamespaces=~user mnt time",
-      "[Service]\nExecStart=/bin/true\nRestrictNamespaces=yes\nSystemCallArchitectures=native x86-64",
-    ],
     .values(of: [.boundingset, .syscalls, .families, .namespaces, .archs]) { item, report in
       guard let kind = item.setting.kind, let known = known(kind) else { return }
       let words = UnitWords.split(item.setting.value, .names).words

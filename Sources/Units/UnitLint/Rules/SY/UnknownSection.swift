@@ -12,7 +12,7 @@ enum UnknownSection {
     instead: "[Unit]\nDescription=a\n[Service]\nExecStart=/bin/true")
 
   static let unitRule = UnitRule(
-    rule, nearMisses: ["[Unit]\nDescription=a\n[X-Own]\nKey=1\n[Service]\nExecStart=/bin/true"],
+    rule,
     .file { item, report in
       let type = item.unit.name.type
       for section in item.source.sections where !section.name.hasPrefix("X-") {

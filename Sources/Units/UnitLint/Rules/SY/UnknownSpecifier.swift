@@ -12,14 +12,6 @@ public enum UnknownSpecifier {
 
   static let unitRule = UnitRule(
     rule, traits: [.restsOnKeptWords, .judgesValue],
-    nearMisses: [
-      "[Service]\nExecStart=/bin/echo %n 100%% %%Q\nCPUQuota=50%",
-      "[Service]\nExecStart=/bin/echo 5% off\nMemoryMax=80%", "[Service]\nExecStart=/bin/cat %D/web/motd",
-    ],
-    fires: [
-      "[Service]\nExecStart=/bin/curl http://a/b%20c",
-      "[Service]\nExecStart=/bin/a\nWorkingDirectory=/srv/%Q",
-    ],
     .setting { item, report in
       guard let kind = item.setting.kind, item.setting.value.utf8.contains(UInt8(ascii: "%")),
         item.expandsSpecifiers

@@ -69,12 +69,6 @@ enum ValueShapes {
 
   static let quotedRule = UnitRule(
     quoted, splits: [quotedName, quotedText],
-    nearMisses: [
-      "[Service]\nExecStart=/bin/true\nCPUAffinity=\"0\"\nRestrictAddressFamilies=\"AF_UNIX\"\n[Install]\n"
-        + "WantedBy=\"multi-user.target\"",
-      "[Unit]\nDescription=the \"best\" app\n[Service]\nExecStart=/bin/true",
-      "[Service]\nEnvironment=\"A=b c\"\nExecStart=\"/bin/true\"\nReadWritePaths=\"/a b\"",
-    ],
     .setting { item, report in
       let value = item.setting.value
       guard let kind = item.setting.kind, value.utf8.contains(where: { $0 == 0x22 || $0 == 0x27 }),
@@ -123,11 +117,6 @@ enum ValueShapes {
 
   static let commaRule = UnitRule(
     comma, splits: [commaInNames], traits: [.judgesValue, .wasWarning],
-    nearMisses: [
-      "[Service]\nExecStart=/bin/true\nReadWritePaths=/srv/a,b /srv/c",
-      "[Service]\nExecStart=/bin/serverd a, b",
-      "[Service]\nExecStart=/bin/true\nRestrictAddressFamilies=AF_INET AF_UNIX",
-    ],
     .setting { item, report in
       guard let kind = item.setting.kind else { return }
       let isName: Bool
@@ -162,7 +151,7 @@ enum ValueShapes {
     })
 
   static let emptyRule = UnitRule(
-    empty, traits: [.wasWarning], nearMisses: ["[Service]\nExecStart=\nExecStart=/bin/true\nEnvironment="],
+    empty, traits: [.wasWarning],
     .setting { item, report in
       guard item.setting.value.isEmpty, let kind = item.setting.kind,
         item.grammar?.shapes.contains(.empty) == false
@@ -176,9 +165,6 @@ enum ValueShapes {
 
   static let typographicRule = UnitRule(
     typographic,
-    nearMisses: [
-      "[Unit]\nDescription=The \u{201c}best\u{201d} app \u{2013} ever\n[Service]\nExecStart=/bin/echo M\u{fc}nchen \u{2014} ready"
-    ],
     .setting { item, report in
       guard let kind = item.setting.kind, kind != .string, kind != .url,
         item.setting.value.utf8.contains(where: { $0 >= 0x80 })
@@ -208,10 +194,6 @@ enum ValueShapes {
 
   static let bareNumberRule = UnitRule(
     bareNumber,
-    nearMisses: [
-      "[Service]\nExecStart=/bin/true\nTimeoutStartSec=86400\nRestartSec=30",
-      "[Service]\nExecStart=/bin/true\nTimeoutStartSec=30000s",
-    ],
     .values(of: [.seconds]) { item, report in
       guard item.setting.value.utf8.count < 16,
         let number = Int(item.setting.value), number >= 10_000, !number.isMultiple(of: 3600)

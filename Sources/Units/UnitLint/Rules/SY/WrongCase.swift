@@ -14,8 +14,7 @@ enum WrongCase {
     instead: "[Service]\nExecStart=/bin/true")
 
   static let unitRule = UnitRule(
-    rule, traits: [.restsOnName], nearMisses: ["[Service]\nExecStart=/bin/true\nUMask=0077"],
-    fires: ["[Service]\nExecStart=/bin/true\nUmask=0077"],
+    rule, traits: [.restsOnName],
     .setting { item, report in
       guard item.setting.directive == nil, let section = item.setting.section,
         section.isTaken(by: item.unit.name.type)

@@ -13,11 +13,6 @@ enum WrongSection {
 
   static let unitRule = UnitRule(
     rule, traits: [.restsOnName, .wasWarning],
-    nearMisses: ["[Unit]\nDescription=a\n[Service]\nExecStart=/bin/true\nType=simple\nDelegate=yes"],
-    fires: [
-      "# a.slice\n[Slice]\nDelegate=yes", "# a.slice\n[Slice]\nDelegateSubgroup=main",
-      "[Unit]\nNice=5\n[Service]\nExecStart=/bin/true",
-    ],
     .setting { item, report in
       // systemd knows these keys in all units with a control group, and rejects them when it reads the value.
       if item.unit.name.type != .service, item.unit.name.type != .scope, item.setting.directive != nil,

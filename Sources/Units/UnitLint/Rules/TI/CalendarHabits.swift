@@ -26,10 +26,6 @@ enum CalendarHabits {
   static let rules = [
     UnitRule(
       uneven,
-      nearMisses: [
-        unit("OnCalendar=*:0/15"), unit("OnCalendar=*:5/20"), unit("OnCalendar=*:0..20/7"),
-        unit("OnCalendar=*-*-1/3"),
-      ],
       .settings(of: [.onCalendar]) { item, report in
         guard let event = CalendarEvent(item.setting.value) else { return }
         let parts = [
@@ -50,10 +46,6 @@ enum CalendarHabits {
       }),
     UnitRule(
       missingDay,
-      nearMisses: [
-        unit("OnCalendar=*-*-28"), unit("OnCalendar=*-01,03-31"), unit("OnCalendar=*-*-1..31"),
-        unit("OnCalendar=Mon *-*-1/7"),
-      ],
       .settings(of: [.onCalendar]) { item, report in
         guard let event = CalendarEvent(item.setting.value),
           !event.countsFromMonthEnd, event.months.isEmpty, !event.days.isEmpty,

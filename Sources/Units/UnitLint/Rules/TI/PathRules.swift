@@ -20,12 +20,6 @@ enum PathRules {
 
   static let unitRule = UnitRule(
     rule, traits: [.missesEntry],
-    nearMisses: [
-      "# a.path\n[Path]\nDirectoryNotEmpty=/var/spool/in\n[Install]\nWantedBy=paths.target\n"
-        + "# a.service\n[Service]\nType=oneshot\nExecStart=/bin/take --all /var/spool/in",
-      "# a.path\n[Path]\nPathExists=/run/go\n[Install]\nWantedBy=paths.target\n"
-        + "# a.service\n[Service]\nExecStart=/bin/serverd",
-    ],
     .unit { item, report in
       guard item.unit.name.type == .path else { return }
       for key in [SettingKey.pathExists, .pathExistsGlob, .directoryNotEmpty] {

@@ -24,10 +24,6 @@ enum SocketDirectories {
 
   static let unitRule: UnitRule = UnitRule(
     rule,
-    nearMisses: [
-      pair("/run/app.sock"), pair("/run/apple/a"), pair("/run/app/a", unit: "[Unit]\nPartOf=a.service\n"),
-    ],
-    fires: [pair("%t/app/a"), pair("/var/run/app/a", "RuntimeDirectoryPreserve=restart")],
     .units(having: keys) { item, report in
       for service in services(of: item) where !service.unit.flag(.runtimeDirectoryPreserve, false) {
         // Such a socket stops and restarts with the service, and then makes its file again.

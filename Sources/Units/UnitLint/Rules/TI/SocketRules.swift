@@ -32,19 +32,9 @@ enum SocketRules {
 
   static let rules = [
     UnitRule(
-      accept,
-      nearMisses: [
-        socket("a", "80"),
-        "# a.socket\n[Socket]\nListenStream=80\nService=b.service\n[Install]\nWantedBy=sockets.target\n"
-          + "# b.service\n[Service]\nExecStart=/bin/a",
-      ], .unit(checkAccept)),
+      accept, .unit(checkAccept)),
     UnitRule(
-      overlap,
-      nearMisses: [
-        socket("a", "127.0.0.1:80") + socket("b", "127.0.0.2:80"),
-        socket("a", "80") + socket("b", "81"), socket("a", "/run/a") + socket("b", "/run/b"),
-        "# a.socket\n[Socket]\nListenStream=53\nListenDatagram=53\n# a.service\n[Service]\nExecStart=/bin/a",
-      ], .host(checkOverlap)),
+      overlap, .host(checkOverlap)),
   ]
 
   @Sendable private static func checkAccept(_ item: UnitCase, _ report: inout Report) {

@@ -21,11 +21,6 @@ enum TimerRequirements {
 
   static let unitRule = UnitRule(
     rule,
-    nearMisses: [
-      "# a.timer\n[Unit]\nRequires=a.service\n" + timer("OnUnitActiveSec=1h"),
-      "# a.timer\n[Unit]\nRequires=a.service\n" + timer("OnCalendar=weekly\nOnBootSec=1min"),
-      "# a.timer\n[Unit]\nWants=network-online.target\n" + timer("OnCalendar=weekly"),
-    ],
     .units(having: [.onCalendar]) { item, report in
       // The other triggers need a first run, or ask for one at boot.
       let others: [SettingKey] = [

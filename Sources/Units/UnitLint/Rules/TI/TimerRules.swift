@@ -89,42 +89,17 @@ enum TimerRules {
 
   static let rules = [
     UnitRule(
-      calendar, splits: [never], traits: [.judgesValue],
-      nearMisses: [
-        unit("OnCalendar=Mon..Fri *-*-1..7 08:00 Europe/Berlin") + job, unit("OnCalendar=*-02-29") + job,
-      ], .settings(of: [.onCalendar], checkCalendar)),
+      calendar, splits: [never], traits: [.judgesValue], .settings(of: [.onCalendar], checkCalendar)),
     UnitRule(
-      neverFirst,
-      nearMisses: [
-        unit("OnUnitActiveSec=1h\nOnCalendar=daily") + job,
-        unit("OnUnitActiveSec=1h") + job + "[Install]\nWantedBy=multi-user.target",
-      ], .unit(checkFirst)),
+      neverFirst, .unit(checkFirst)),
     UnitRule(
-      once,
-      nearMisses: [
-        unit("OnBootSec=15min") + job, unit("OnBootSec=15min\nOnCalendar=weekly") + job,
-        "# a.timer\n[Unit]\nDescription=Every boot\n"
-          + unit("OnBootSec=5min\nOnUnitActiveSec=1d").dropFirst(10) + job,
-      ], .unit(checkOnce)),
+      once, .unit(checkOnce)),
     UnitRule(
-      enabled, splits: [twice],
-      nearMisses: [
-        unit("OnCalendar=daily") + job,
-        "# a.timer\n[Timer]\nOnCalendar=daily\n" + job + "# b.service\n[Unit]\nWants=a.timer\n[Service]\n"
-          + "ExecStart=/bin/b",
-      ], .unit(checkEnabled)),
+      enabled, splits: [twice], .unit(checkEnabled)),
     UnitRule(
-      accuracy, traits: [.misses(.accuracySec)],
-      nearMisses: [
-        unit("OnBootSec=10s\nOnUnitActiveSec=5min") + job, unit("OnCalendar=*:0/5") + job,
-        unit("OnCalendar=*:*:0/10\nAccuracySec=1s") + job,
-      ], .unit(checkAccuracy)),
+      accuracy, traits: [.misses(.accuracySec)], .unit(checkAccuracy)),
     UnitRule(
       restarted,
-      nearMisses: [
-        unit("OnBootSec=1h") + "# a.service\n[Service]\nExecStart=/bin/job\nRestart=always",
-        unit("OnCalendar=hourly") + "# a.service\n[Service]\nExecStart=/bin/job\nRestart=on-failure",
-      ],
       .unit { item, report in
         guard item.unit.name.type == .timer, let index = item.unit.indices(of: .onCalendar).first else {
           return
@@ -140,10 +115,6 @@ enum TimerRules {
       }),
     UnitRule(
       spread,
-      nearMisses: [
-        unit("OnCalendar=daily\nRandomizedDelaySec=2h") + job,
-        unit("OnBootSec=5min\nRandomizedDelaySec=1h") + job,
-      ],
       .unit { item, report in
         guard item.unit.name.type == .timer, let index = item.unit.index(of: .randomizedDelaySec),
           !item.unit.flag(.fixedRandomDelay, false)

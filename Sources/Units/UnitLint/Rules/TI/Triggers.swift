@@ -34,9 +34,6 @@ enum Triggers {
 
   static let noUnitRule = UnitRule(
     noUnit, splits: [misspelt],
-    nearMisses: [
-      "# a.socket\n[Socket]\nListenStream=80\nAccept=yes\n[Install]\nWantedBy=sockets.target\n# a@.service\n[Service]\nExecStart=/bin/true"
-    ],
     .unit { item, report in
       guard item.unit.hasFile, let node = item.node else { return }
       let graph = item.context.graph

@@ -60,18 +60,9 @@ enum InstanceRules {
 
   static let rules = [
     UnitRule(
-      plain, traits: [.restsOnFileName(.template)],
-      nearMisses: [
-        "# a-b.service\n[Service]\nExecStart=/bin/a --name %j --date %%i",
-        "# a@b.service\n[Service]\nExecStart=/bin/a --name %i",
-        "# a.service\n[Service]\nExecStart=/bin/a\n# service.d/x.conf\n[Service]\nEnvironment=INSTANCE=%i",
-      ], .setting(checkPlain)),
+      plain, traits: [.restsOnFileName(.template)], .setting(checkPlain)),
     UnitRule(
       dashes,
-      nearMisses: [
-        template("%I") + user("web1"), template("%i") + user("web-1"), template("%I") + user("-"),
-        template("%I") + user("-etc-a.conf"), template("/%I/keys") + user("usr-share-oem"),
-      ],
       .unit { item, report in
         guard item.unit.name.isTemplate, let (index, offset) = item.specifier("I") else { return }
         let instance = item.instances.first { !$0.hasPrefix("-") && $0.utf8.contains(UInt8(ascii: "-")) }
@@ -94,7 +85,6 @@ enum InstanceRules {
       }),
     UnitRule(
       broken,
-      nearMisses: [template("%i") + user("a\\z"), template("%I") + user("a\\x2db")],
       .unit { item, report in
         guard item.unit.name.isTemplate, let (index, _) = item.specifier("I"),
           let instance = item.instances.first(where: { UnitEscaping.unescape($0) == nil })
@@ -106,10 +96,6 @@ enum InstanceRules {
       }),
     UnitRule(
       itself,
-      nearMisses: [
-        "# a@.service\n[Unit]\nAfter=a@0.service\n[Service]\nExecStart=/bin/a %i",
-        "# a@.service\n[Unit]\nAfter=a@%i.socket\n[Service]\nExecStart=/bin/a %i",
-      ],
       .settings(of: SettingKey.dependencies) { item, report in
         guard item.unit.name.isTemplate, item.setting.value.utf8.contains(UInt8(ascii: "%")),
           let own = item.unit.name.instantiated("x")
@@ -120,11 +106,6 @@ enum InstanceRules {
       }),
     UnitRule(
       same,
-      nearMisses: [
-        "# a@.service\n[Service]\nExecStart=/bin/a\nStandardInput=socket\n# a.socket\n[Socket]\nListenStream=80\n"
-          + "Accept=yes\n[Install]\nWantedBy=sockets.target",
-        "# a@.service\n[Unit]\nDescription=a of %i\n[Service]\nExecStart=/bin/a",
-      ],
       .unit { item, report in
         guard item.unit.name.isTemplate, item.unit.name.type == .service, item.isKnown,
           !item.unit.settings.contains(where: { namesInstance($0.value) }),
@@ -139,12 +120,6 @@ enum InstanceRules {
       }),
     UnitRule(
       bare,
-      nearMisses: [
-        "# a@.service\n[Unit]\nWants=b@.service\n[Service]\nExecStart=/bin/a %i\n# b@.service\n[Service]\n"
-          + "ExecStart=/bin/b %i",
-        "# a.service\n[Unit]\nWants=b@%n.service\n[Service]\nExecStart=/bin/a\n# b@.service\n[Service]\n"
-          + "ExecStart=/bin/b %i",
-      ],
       .settings(of: SettingKey.dependencies) { item, report in
         guard item.unit.name.instance == nil else { return }
         for name in item.names where name.utf8.contains(UInt8(ascii: "@")) {

@@ -13,9 +13,6 @@ enum SpecifiersInNames {
 
   static let unitRule = UnitRule(
     rule, traits: [.restsOnName],
-    nearMisses: [
-      "# a@.service\n[Unit]\nAfter=%p-setup@%i.service b@%H.service\nRequiresMountsFor=/srv/%I\n[Service]\nExecStart=/bin/a %I"
-    ],
     .settings(of: SettingKey.dependencies + [.unit]) { item, report in
       guard item.setting.value.utf8.contains(UInt8(ascii: "%")), item.setting.section != .install else {
         return
