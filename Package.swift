@@ -114,8 +114,10 @@ func tests(of path: String, _ dependencies: [String] = []) -> Target {
 }
 
 /// Code that the tests of several modules share.
-func shared(_ name: String) -> Target {
-  .target(name: name, path: "Tests/Support/" + name, swiftSettings: strict)
+func shared(_ name: String, _ dependencies: [String] = []) -> Target {
+  .target(
+    name: name, dependencies: dependencies.map { .byName(name: $0) }, path: "Tests/Support/" + name,
+    swiftSettings: strict)
 }
 
 let package = Package(
@@ -421,53 +423,60 @@ let package = Package(
     // Tests of one module each.
     tests(of: "Base/Diagnostics"),
     tests(of: "Base/Encodings", ["SeededRandom"]),
-    tests(of: "Base/Digests", ["Host"]),
-    tests(of: "Base/Host", ["Diagnostics", "Encodings"]),
-    tests(of: "Base/Compression", ["Host"]),
-    tests(of: "Base/Archives", ["CLibArchive", "Digests", "Host"]),
+    tests(of: "Base/Digests", ["Host", "Requirements"]),
+    tests(of: "Base/Host", ["Diagnostics", "Encodings", "Requirements"]),
+    tests(of: "Base/Compression", ["Host", "Requirements"]),
+    tests(of: "Base/Archives", ["CLibArchive", "Digests", "Host", "Requirements"]),
     tests(of: "Fleet/YAMLSources", ["Diagnostics", "SeededRandom"]),
     tests(of: "Fleet/FleetModel", ["Diagnostics"]),
     tests(
       of: "Fleet/Profiles",
-      ["Diagnostics", "Encodings", "FleetModel", "Host", "Repository", "SeededRandom", "YAMLSources"]),
+      [
+        "Diagnostics", "Encodings", "FleetModel", "Host", "Repository", "Requirements", "SeededRandom",
+        "YAMLSources",
+      ]),
     tests(of: "Fleet/BringUp", ["Diagnostics", "FleetModel", "SeededRandom"]),
-    tests(of: "Fleet/SecretStore", ["FleetModel", "Host"]),
-    tests(of: "Fleet/SecretGeneration", ["Diagnostics", "FleetModel", "Host", "SecretStore"]),
-    tests(of: "Base/SystemdUnits", ["Diagnostics", "Encodings", "Host", "Repository", "SeededRandom"]),
+    tests(of: "Fleet/SecretStore", ["FleetModel", "Host", "Requirements"]),
+    tests(
+      of: "Fleet/SecretGeneration", ["Diagnostics", "FleetModel", "Host", "Requirements", "SecretStore"]),
+    tests(
+      of: "Base/SystemdUnits",
+      ["Diagnostics", "Encodings", "Host", "Repository", "Requirements", "SeededRandom"]),
     tests(
       of: "Units/UnitGraphs",
-      ["Diagnostics", "Encodings", "Host", "Repository", "SeededRandom", "SystemdUnits"]),
+      ["Diagnostics", "Encodings", "Host", "Repository", "Requirements", "SeededRandom", "SystemdUnits"]),
     tests(
       of: "Units/UnitLint",
       [
-        "CompanionLint", "DiagnosticRendering", "Diagnostics", "Host", "Repository", "SeededRandom",
-        "SystemdUnits",
-        "UnitGraphs",
+        "CompanionLint", "DiagnosticRendering", "Diagnostics", "Host", "Repository", "Requirements",
+        "SeededRandom", "SystemdUnits", "UnitGraphs",
       ]),
     tests(
       of: "Units/Hardening",
-      ["Diagnostics", "FleetModel", "Host", "Repository", "SeededRandom", "SystemdUnits"]),
+      ["Diagnostics", "FleetModel", "Host", "Repository", "Requirements", "SeededRandom", "SystemdUnits"]),
     tests(
       of: "Units/BootSimulation",
-      ["Diagnostics", "Encodings", "Host", "Repository", "SeededRandom", "SystemdUnits", "UnitGraphs"]),
+      [
+        "Diagnostics", "Encodings", "Host", "Repository", "Requirements", "SeededRandom", "SystemdUnits",
+        "UnitGraphs",
+      ]),
     tests(
       of: "Units/NodeUnits",
       [
         "Bundles", "Diagnostics", "Encodings", "FleetModel", "Hardening", "Host", "Repository",
-        "SystemdUnits",
-        "UnitLint",
+        "Requirements", "SystemdUnits", "UnitLint",
       ]),
-    tests(of: "Tool/UnitInspection", ["Diagnostics", "Host", "SystemdUnits", "UnitGraphs"]),
-    tests(of: "Disks/DiskPlanning", ["Diagnostics", "FleetModel", "Host", "SeededRandom"]),
+    tests(of: "Tool/UnitInspection", ["Diagnostics", "Host", "Requirements", "SystemdUnits", "UnitGraphs"]),
+    tests(of: "Disks/DiskPlanning", ["Diagnostics", "FleetModel", "Host", "Requirements", "SeededRandom"]),
     tests(
       of: "Output/DebianInstallation",
       [
-        "Diagnostics", "DiskPlanning", "Encodings", "FleetModel", "Host", "NixEmission",
-        "Pipeline", "Profiles", "SeededRandom",
+        "Diagnostics", "DiskPlanning", "Encodings", "FleetModel", "Host", "NixEmission", "Pipeline",
+        "Profiles", "Requirements", "SeededRandom",
       ]),
     tests(
       of: "Output/NetbootEmission",
-      ["Archives", "Artifacts", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host"]),
+      ["Archives", "Artifacts", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "Requirements"]),
     tests(of: "Netboot/NetbootCheck", ["Diagnostics", "Encodings", "NetbootEmission"]),
     tests(of: "Rehearsal/Labs", ["BootRoots", "Digests", "Encodings", "FleetModel", "NetbootEmission"]),
     tests(of: "Netboot/BootRoots", ["Digests", "Host"]),
@@ -475,76 +484,76 @@ let package = Package(
     tests(
       of: "Output/NodeFiles",
       [
-        "Artifacts", "Diagnostics", "Encodings", "FleetModel", "Host", "Repository", "SecretStore",
-        "SeededRandom",
+        "Artifacts", "Diagnostics", "Encodings", "FleetModel", "Host", "Repository", "Requirements",
+        "SecretStore", "SeededRandom",
       ]),
     tests(
       of: "Output/NixEmission",
       [
-        "Artifacts", "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel", "Host",
-        "NodeUnits", "Repository", "SeededRandom", "SystemdUnits",
+        "Artifacts", "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel", "Host", "NodeUnits",
+        "Repository", "Requirements", "SeededRandom", "SystemdUnits",
       ]),
     tests(
       of: "Output/BundleEmission",
       [
         "Archives", "Artifacts", "Bundles", "CLibArchive", "Diagnostics", "Digests", "Encodings",
-        "FleetModel", "Host",
-        "NodeUnits",
+        "FleetModel", "Host", "NodeUnits", "Requirements",
       ]),
     tests(
       of: "Output/Pictures",
       [
-        "BootSimulation", "Diagnostics", "DiskPlanning", "Encodings", "FleetModel", "Host", "SeededRandom",
-        "UnitGraphs",
+        "BootSimulation", "Diagnostics", "DiskPlanning", "Encodings", "FleetModel", "Host", "Requirements",
+        "SeededRandom", "UnitGraphs",
       ]),
-    tests(of: "Output/Reports", ["Artifacts", "Diagnostics", "Digests", "FleetModel", "Host"]),
+    tests(
+      of: "Output/Reports", ["Artifacts", "Diagnostics", "Digests", "FleetModel", "Host", "Requirements"]),
     tests(
       of: "Output/Pipeline",
       [
         "Archives", "Artifacts", "BootSimulation", "DebianInstallation", "Diagnostics", "Digests",
-        "DiskPlanning", "FleetModel", "Hardening",
-        "Host", "NetbootEmission", "NixEmission", "NodeUnits", "Profiles", "Repository", "SystemdUnits",
-        "UnitGraphs",
-        "UnitLint",
+        "DiskPlanning", "FleetModel", "Hardening", "Host", "NetbootEmission", "NixEmission", "NodeUnits",
+        "Profiles", "Repository", "Requirements", "SystemdUnits", "UnitGraphs", "UnitLint",
       ]),
     tests(
-      of: "Output/Publishing", ["Artifacts", "Diagnostics", "Digests", "Encodings", "Host"]),
+      of: "Output/Publishing", ["Artifacts", "Diagnostics", "Digests", "Encodings", "Host", "Requirements"]),
     tests(
-      of: "Output/Building", ["Diagnostics", "Digests", "Host", "Pipeline", "Repository", "SecretStore"]),
-    tests(of: "Node/Bundles", ["Digests", "Encodings", "Host", "SeededRandom"]),
+      of: "Output/Building",
+      ["Diagnostics", "Digests", "Host", "Pipeline", "Repository", "Requirements", "SecretStore"]),
+    tests(of: "Node/Bundles", ["Digests", "Encodings", "Host", "Requirements", "SeededRandom"]),
     tests(
       of: "Node/Installer",
       [
         "BundleReading", "Bundles", "Compression", "Digests", "Encodings", "Host", "InstallerCalls",
-        "Repository", "SecretGeneration", "SecretStore",
+        "Repository", "Requirements", "SecretGeneration", "SecretStore",
       ]),
     tests(of: "Rollout/RolloutPlanning", ["Diagnostics", "FleetModel", "SeededRandom"]),
-    tests(of: "Rollout/NodeConnections", ["Bundles", "Diagnostics", "Encodings", "Host"]),
+    tests(of: "Rollout/NodeConnections", ["Bundles", "Diagnostics", "Encodings", "Host", "Requirements"]),
     tests(
       of: "Rollout/Deployment", ["Bundles", "Diagnostics", "Encodings", "FleetModel", "Hardening", "Host"]),
     tests(
       of: "Provisioning/MachineInstallation",
       [
         "Archives", "Deployment", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning", "Encodings",
-        "FleetModel", "Host",
-        "NetbootEmission",
-        "NixEmission", "Pipeline", "PortableInstaller", "Profiles", "Repository",
+        "FleetModel", "Host", "NetbootEmission", "NixEmission", "Pipeline", "PortableInstaller", "Profiles",
+        "Repository", "Requirements",
       ]),
     tests(of: "Tool/AllRules", ["Bundles", "Diagnostics", "Host", "Profiles", "Repository", "YAMLSources"]),
-    tests(of: "Tool/CommandLineKit", ["Host", "SeededRandom"]),
-    tests(of: "Base/DiagnosticRendering", ["Diagnostics", "Encodings", "Host", "SeededRandom"]),
+    tests(of: "Tool/CommandLineKit", ["Host", "Requirements", "SeededRandom"]),
+    tests(
+      of: "Base/DiagnosticRendering", ["Diagnostics", "Encodings", "Host", "Requirements", "SeededRandom"]),
 
     // Tests across modules.
     shared("Repository"),
+    shared("Requirements", ["Host", "Repository"]),
     shared("SeededRandom"),
-    .testTarget(name: "ArchitectureTests", dependencies: ["Host", "Repository"], swiftSettings: strict),
+    .testTarget(
+      name: "ArchitectureTests", dependencies: ["Host", "Repository", "Requirements"], swiftSettings: strict),
     .testTarget(
       name: "GoldenTests",
       dependencies: [
         "BundleEmission", "DebianInstallation", "DiagnosticRendering", "Diagnostics", "DiskPlanning",
-        "FleetModel", "FleetRules",
-        "Hardening", "Host", "NetbootEmission", "NixEmission", "NodeFiles", "NodeUnits",
-        "Pipeline", "Profiles", "Repository", "Starters", "YAMLSources",
+        "FleetModel", "FleetRules", "Hardening", "Host", "NetbootEmission", "NixEmission", "NodeFiles",
+        "NodeUnits", "Pipeline", "Profiles", "Repository", "Requirements", "Starters", "YAMLSources",
       ],
       exclude: ["Base", "Cases", "Refused"], swiftSettings: strict),
     .testTarget(
@@ -552,7 +561,7 @@ let package = Package(
       dependencies: [
         "BundleReading", "Bundles", "Compression", "DiagnosticRendering", "Diagnostics", "Digests",
         "Encodings", "FleetModel", "Host", "Installer", "InstallerCalls", "NetbootEmission",
-        "NetbootPublishing", "NodeImport", "Pipeline", "Profiles", "Repository",
+        "NetbootPublishing", "NodeImport", "Pipeline", "Profiles", "Repository", "Requirements",
         "SecretGeneration", "SecretStore", "SeededRandom", "SystemdUnits", "UnitGraphs", "UnitLint",
         "YAMLSources",
       ],
@@ -560,7 +569,8 @@ let package = Package(
     .testTarget(
       name: "EndToEndTests",
       dependencies: [
-        "CommandLineKit", "Digests", "Encodings", "Host", "ImagegenCommands", "Repository", "SeededRandom",
+        "CommandLineKit", "Digests", "Encodings", "Host", "ImagegenCommands", "Repository", "Requirements",
+        "SeededRandom",
       ],
       swiftSettings: strict),
   ]

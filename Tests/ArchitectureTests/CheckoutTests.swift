@@ -1,7 +1,8 @@
+import Requirements
 import Testing
 
 /// What belongs into the repository.
-@Suite struct CheckoutTests {
+@Suite(.requires(.git, .gitCheckout)) struct CheckoutTests {
   @Test func resultsAndSecretsAreNotCommitted() throws {
     #expect(try Checkout.tracked("out", "secrets") == ["out/.gitignore", "secrets/.gitignore"])
   }

@@ -104,7 +104,7 @@ import Testing
   @Test func `a target imports what it declares, and nothing else`() throws {
     for target in manifest.targets where !target.isC {
       let imported = try imports(of: target)
-      let allowed = target.isShared ? ["Glibc"] : fromToolchain(target.name)
+      let allowed = target.isShared ? Self.testing : fromToolchain(target.name)
       let undeclared = imported.subtracting(target.dependencies).subtracting(allowed)
       #expect(undeclared.isEmpty, "\(target.name) imports \(undeclared) and does not declare it")
       if target.isMadeOfLinks { continue }

@@ -79,7 +79,7 @@ struct Manifest {
         folder: "Tests/\(first)Tests")
     case "shared":
       return Target(
-        name: name, dependencies: [], isStrict: true, isC: false, isShared: true,
+        name: name, dependencies: Array(words.dropFirst()), isStrict: true, isC: false, isShared: true,
         folder: "Tests/Support/" + name)
     case "executableTarget", "testTarget", "target", "systemLibrary":
       let list = part(of: arguments, after: "dependencies: [", before: "]")

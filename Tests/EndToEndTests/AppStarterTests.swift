@@ -1,8 +1,9 @@
 import Host
+import Requirements
 import Testing
 
 /// `init --app` without hosts. Tests/Rollout/Lab/first_hour.py has those with hosts.
-@Suite struct AppStarterTests {
+@Suite(.requires(.git)) struct AppStarterTests {
   /// Runs a script in a repository with a committed server.py.
   private func shell(_ script: String, in directory: String = "shop") throws -> Outcome {
     let start = """

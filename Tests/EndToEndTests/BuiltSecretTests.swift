@@ -1,8 +1,9 @@
 import Encodings
+import Requirements
 import Testing
 
 /// What `build` and `diff` do with a store that is encrypted, incomplete or another one.
-@Suite struct BuiltSecretTests {
+@Suite(.requires(.openSSH)) struct BuiltSecretTests {
   private static let digests = "find . -type f -perm 600 -exec sha256sum {} + | sort"
   private static let verify =
     "for node in web vault; do (cd out/shop/$node && sha256sum --quiet -c SHA256SUMS); done"
@@ -11,7 +12,7 @@ import Testing
 
   // MARK: Encrypted
 
-  @Test(arguments: ["shop", "web", "shop --identity laptop"], [":", age])
+  @Test(.requires(.age), arguments: ["shop", "web", "shop --identity laptop"], [":", age])
   func `no trace of a secret stays in out once the store is encrypted`(operands: String, before: String)
     throws
   {
@@ -25,7 +26,7 @@ import Testing
     }
   }
 
-  @Test func `extra-files needs a key, and writes what a plain store gives`() throws {
+  @Test(.requires(.age)) func `extra-files needs a key, and writes what a plain store gives`() throws {
     try SecretShop.with { shop in
       try shop.seal()
       let refused = try shop.run("imagegen build shop --extra-files")
@@ -37,7 +38,8 @@ import Testing
     }
   }
 
-  @Test func `build signs if it can, says why if it cannot, and diff sees no change in that`() throws {
+  @Test(.requires(.age))
+  func `build signs if it can, says why if it cannot, and diff sees no change in that`() throws {
     try SecretShop.with { shop in
       try shop.seal()
       let unchanged = "shop/web: nothing changes\n"
@@ -51,7 +53,7 @@ import Testing
     }
   }
 
-  @Test func `diff sees a new value without a key, and no change in a new key`() throws {
+  @Test(.requires(.age)) func `diff sees a new value without a key, and no change in a new key`() throws {
     try SecretShop.with { shop in
       try shop.seal()
       #expect(
@@ -88,6 +90,7 @@ import Testing
   }
 
   @Test(
+    .requires(.age, .git),
     arguments: [
       "rm -rf secrets profiles/shop/*.id; echo next | imagegen secrets set shop/mail",
       "rm -rf secrets profiles/shop/*.id; echo next | imagegen secrets set shop/mail; imagegen operators add laptop laptop.pub --identity laptop",

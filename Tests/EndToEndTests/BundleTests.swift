@@ -1,9 +1,10 @@
 import Host
 import Encodings
+import Requirements
 import Testing
 
 /// The bundles that are written, as tar reads them.
-@Suite struct BundleTests {
+@Suite(.requires(.bsdtar)) struct BundleTests {
   @Test func aBundleHoldsWhatIsWrittenBesideIt() throws {
     try Workplace.with { place in
       try place.mint()

@@ -1,5 +1,6 @@
 import Host
 import Encodings
+import Requirements
 import Testing
 
 /// Nothing that is secret is where anybody may look.
@@ -48,7 +49,7 @@ import Testing
     print('searched', *sorted(needles))
     """#
 
-  @Test func secretsAreOnlyInWhatIsDelivered() throws {
+  @Test(.requires(.python)) func secretsAreOnlyInWhatIsDelivered() throws {
     try Workplace.with { place in
       try place.mint()
       // What is said goes into the search as well.
@@ -82,7 +83,7 @@ import Testing
   }
 
   /// A node gets its own keys and no other's.
-  @Test func nodesGetTheirOwnSecrets() throws {
+  @Test(.requires(.python)) func nodesGetTheirOwnSecrets() throws {
     try Workplace.with { place in
       try place.mint()
       try place.require("build", "--all")

@@ -1,4 +1,5 @@
 import Host
+import Requirements
 import Testing
 
 /// Renewal, client certificates and the rotation of a CA, as openssl sees them.
@@ -26,7 +27,7 @@ import Testing
     try place.require("secrets", "unibus", "--rotate", "routes", "--step", step)
   }
 
-  @Test(arguments: [810, 900])
+  @Test(.requires(.faketime, .openSSL), arguments: [810, 900])
   func `certificates that expire soon or have expired are renewed with their keys`(days: Int) throws {
     try Workplace.with { place in
       try place.require("secrets", "unibus", "--client", "alice", "--ca", "clients")
@@ -44,7 +45,8 @@ import Testing
     }
   }
 
-  @Test func `a certificate that expires with its CA is not renewed by every run`() throws {
+  @Test(.requires(.faketime))
+  func `a certificate that expires with its CA is not renewed by every run`() throws {
     try Workplace.with { place in
       try place.require("secrets", "unibus")
       #expect(try secrets(place, days: 3000).errors.contains("6 renewed"))
@@ -52,7 +54,7 @@ import Testing
     }
   }
 
-  @Test func `a new address needs --renew, and the loopback names do not`() throws {
+  @Test(.requires(.openSSL)) func `a new address needs --renew, and the loopback names do not`() throws {
     try Workplace.with { place in
       let (leaf, authority) = (store + "homer/homer-clients.crt", store + "authorities/clients.crt")
       let service = "profiles/unibus/services/membershipd.yaml"
@@ -70,7 +72,7 @@ import Testing
     }
   }
 
-  @Test func `a client certificate cannot serve, and needs a CA to be chosen`() throws {
+  @Test(.requires(.openSSL)) func `a client certificate cannot serve, and needs a CA to be chosen`() throws {
     try Workplace.with { place in
       let unsure = try place.run("secrets", "unibus", "--client", "alice")
       #expect(unsure.status == 2 && unsure.errors.contains("clients, routes"))
@@ -82,8 +84,8 @@ import Testing
     }
   }
 
-  @Test func `each step of a rotation trusts the step before, and the last one shuts the old CA out`() throws
-  {
+  @Test(.requires(.openSSL))
+  func `each step of a rotation trusts the step before, and the last one shuts the old CA out`() throws {
     try Workplace.with { place in
       try place.require("secrets", "unibus")
       let firstKey = try place.text(store + "authorities/routes.key")
@@ -107,7 +109,8 @@ import Testing
     }
   }
 
-  @Test func `a step that was interrupted between key and certificate can be repeated`() throws {
+  @Test(.requires(.openSSL))
+  func `a step that was interrupted between key and certificate can be repeated`() throws {
     try Workplace.with { place in
       try place.require("secrets", "unibus")
       try rotate(place, "trust")

@@ -1,4 +1,5 @@
 import Host
+import Requirements
 import Testing
 
 /// Two people build one release, each with a key that the other never sees.
@@ -22,7 +23,7 @@ import Testing
       to: place.secrets + "/unibus/keys/release-grace.pub")
   }
 
-  @Test func aNodeThatAsksForTwoKeysGetsThem() throws {
+  @Test(.requires(.rootOrNamespaces)) func aNodeThatAsksForTwoKeysGetsThem() throws {
     try Workplace.with { place in
       try meet(place)
       let built = try place.require("build", "homer", "--signatures", "their-out")

@@ -1,10 +1,11 @@
 import Digests
 import Host
 import Repository
+import Requirements
 import Testing
 
 /// What `deploy`, `status` and `run` make of the nodes' answers. A stand-in for ssh gives them.
-@Suite struct DeployPlanTests {
+@Suite(.requires(.openSSH)) struct DeployPlanTests {
   private struct Cluster {
     let place: Workplace
 

@@ -1,5 +1,6 @@
 import Host
 import Encodings
+import Requirements
 import Testing
 
 /// `imagegen diff`: what would change, and how much that means.
@@ -174,6 +175,7 @@ import Testing
 
   /// Both decide it for themselves: one from two trees of results, the other on the node.
   @Test(
+    .requires(.rootOrNamespaces),
     arguments: [
       // A version alone restarts nothing; another unit does, and so does a file that the unit reads.
       (nil, []), (("unit-name: membershipd-cluster", "unit-name: membershipd"), ["membershipd.service"]),

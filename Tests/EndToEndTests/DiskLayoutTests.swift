@@ -1,5 +1,6 @@
 import Host
 import Encodings
+import Requirements
 import Testing
 
 /// Every example of a layout, as built: disko's file is the plan, sgdisk lays it out in the plan's sectors,
@@ -14,7 +15,7 @@ import Testing
   /// The layout that a disko file of the user's describes: disko alone knows what is in it.
   private static let own = "own-file"
 
-  @Test func everyExampleIsItsPlan() throws {
+  @Test(.requires(.gdisk, .nix, .qemuUtilities, .shellcheck)) func everyExampleIsItsPlan() throws {
     try Workplace.with { place in
       try place.require("build", "--all", "--profiles", "profiles/disks")
       #expect(try place.names("out").filter { $0 != Self.own } == Self.layouts)
@@ -39,7 +40,8 @@ import Testing
     }
   }
 
-  @Test func `a disko file of one's own is copied as it is, and guarded by what the profile lists`() throws {
+  @Test(.requires(.qemuUtilities, .shellcheck))
+  func `a disko file of one's own is copied as it is, and guarded by what the profile lists`() throws {
     try Workplace.with { place in
       try place.require("build", "\(Self.own)/node01", "--profiles", "profiles/disks")
       let folder = "out/\(Self.own)/flake/nodes/node01"
@@ -93,7 +95,7 @@ import Testing
     let sorted = (partitions.members ?? []).sorted {
       $0.value["priority"]?.number ?? 0 < $1.value["priority"]?.number ?? 0
     }
-    let sgdisk = try #require(HostProgram.find("sgdisk"), "gdisk is not installed")
+    let sgdisk = try #require(SystemProgram.find("sgdisk"), "gdisk is not installed")
     var words = [sgdisk, "--align-end"]
     for (index, partition) in sorted.enumerated() {
       let size = try #require(partition.value["size"]?.text)

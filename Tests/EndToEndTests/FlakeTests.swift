@@ -1,5 +1,6 @@
 import Host
 import Encodings
+import Requirements
 import Testing
 
 /// The flakes that are written, as Nix itself takes them.
@@ -38,6 +39,16 @@ import Testing
     }
   }
 
+  @Test func `a dynamically linked installer stays out of the flake, with a warning`() throws {
+    try Workplace.with { original in
+      let place = try original.withProgramAlone()
+      try place.copy("/bin/bash", to: place.folder + "/programs/imagegen-install")
+      let errors = try place.require("build", "node01").errors
+      #expect(errors.contains("warning[NX020]") && errors.contains("is a debug build"), "\(errors)")
+      #expect(try place.files("out").filter { $0.hasSuffix("/imagegen-install") } == [])
+    }
+  }
+
   /// A checkout as users have it: results and secrets are not in git.
   private func checkout(_ place: Workplace) throws {
     let script = """
@@ -48,7 +59,7 @@ import Testing
     try #require(result.status == 0, "\(String(decoding: result.errors, as: UTF8.self))")
   }
 
-  @Test(arguments: ["profiles", "profiles/examples"])
+  @Test(.requires(.git, .nix), arguments: ["profiles", "profiles/examples"])
   func nixTakesTheFlakeInAnIgnoredFolder(profiles: String) throws {
     try Workplace.with { place in
       try place.pinNixpkgs()
@@ -76,7 +87,7 @@ import Testing
   }
 
   /// The outputs, with stand-ins for what no machine without network has.
-  @Test func nixShowsItsOutputs() throws {
+  @Test(.requires(.nix)) func nixShowsItsOutputs() throws {
     try Workplace.with { place in
       try place.require("build", "--all")
       let inputs = ["nixpkgs": Self.nixpkgs, "disko": "{ outputs = _: { nixosModules.disko = { }; }; }\n"]

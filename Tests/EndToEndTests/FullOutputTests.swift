@@ -1,6 +1,7 @@
 @testable import CommandLineKit
 import Host
 @testable import ImagegenCommands
+import Requirements
 import Testing
 
 /// A result that cannot be written is no success.
@@ -55,7 +56,7 @@ import Testing
     "schema": [""], "completions": ["bash"], "man": [""],
   ]
 
-  @Test func `a command fails if its output cannot be written`() throws {
+  @Test(.requires(.bootImage)) func `a command fails if its output cannot be written`() throws {
     try Workplace.with { place in
       try HostFile.makeDirectories(place.folder + "/modules/6.1.0/kernel", mode: 0o755)
       try HostFile.makeDirectories(place.folder + "/units", mode: 0o755)

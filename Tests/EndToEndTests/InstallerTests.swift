@@ -1,9 +1,10 @@
 import Host
 import Encodings
+import Requirements
 import Testing
 
 /// The bundle of a fresh build, taken to a node's root by the built installer.
-@Suite struct InstallerTests {
+@Suite(.requires(.rootOrNamespaces)) struct InstallerTests {
   @Test func aNodeTakesTheBundleOfABuild() throws {
     try Workplace.with { place in
       try place.require("secrets", "unibus")

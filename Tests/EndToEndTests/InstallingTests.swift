@@ -1,10 +1,11 @@
 import Encodings
 import Host
 import Repository
+import Requirements
 import Testing
 
 /// `flake.nix` in the root of the repository, evaluated with stand-ins for its inputs; nix fetches nothing.
-@Suite struct InstallingTests {
+@Suite(.requires(.nix)) struct InstallingTests {
   private static let nixpkgs = """
     {
       outputs = { self }: {

@@ -1,4 +1,5 @@
 import Host
+import Requirements
 import Testing
 
 /// Host keys are pinned where ssh looks for them.
@@ -17,7 +18,7 @@ import Testing
     }
   }
 
-  @Test func sshKnowsEveryNodeByAllItsNames() throws {
+  @Test(.requires(.openSSH)) func sshKnowsEveryNodeByAllItsNames() throws {
     try Workplace.with { place in
       #expect(try place.require("secrets", "plasmacloud").errors.contains("pinned 3 host keys in "))
       let path = "secrets/plasmacloud/known_hosts"

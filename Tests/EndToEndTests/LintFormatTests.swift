@@ -1,5 +1,6 @@
 import Host
 import Encodings
+import Requirements
 import Testing
 
 /// Reports for other programs, read by programs that others wrote.
@@ -73,7 +74,7 @@ import Testing
           sum("fixes" in found for found in run["results"]))
     """
 
-  @Test func sarifIsValid() throws {
+  @Test(.requires(.pythonJSONSchema)) func sarifIsValid() throws {
     try Workplace.with { place in
       try write(place)
       let outcome = try place.run("lint", "--format", "sarif", "u")
@@ -96,7 +97,7 @@ import Testing
     }.sorted()
   }
 
-  @Test func junitIsReadByItsReader() throws {
+  @Test(.requires(.pythonJUnitParser)) func junitIsReadByItsReader() throws {
     try Workplace.with { place in
       try write(place)
       let json = try place.run("lint", "--format", "json", "u").json()
@@ -120,7 +121,7 @@ import Testing
   }
 
   /// The runner splits at `::`, `,` and line ends, and unescapes; so does this reader of its grammar.
-  @Test func annotationsArriveWhole() throws {
+  @Test(.requires(.python)) func annotationsArriveWhole() throws {
     try Workplace.with { place in
       try write(place)
       let json = try place.run("lint", "--format", "json", "u").json()

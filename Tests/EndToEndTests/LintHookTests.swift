@@ -1,6 +1,7 @@
 import Host
 import Encodings
 import Repository
+import Requirements
 import Testing
 
 /// What docs and hooks tell people to run, run.
@@ -26,7 +27,7 @@ import Testing
   }
 
   /// pre-commit itself, with a repository of hooks that has no more than the project's hooks and their script.
-  @Test func preCommitRunsTheHooks() throws {
+  @Test(.requires(.git, .preCommit)) func preCommitRunsTheHooks() throws {
     try Workplace.with { place in
       let good = "[Service]\nExecStart=/bin/true\nRestart=always\n[Install]\nWantedBy=multi-user.target\n"
       try write(good, place, "repo/units/a.service")
@@ -61,11 +62,11 @@ import Testing
   }
 
   /// Every command of the workflow, in its order, in a repository as it expects one.
-  @Test func theWorkflowsCommandsRun() throws {
+  @Test(.requires(.pythonYAML)) func theWorkflowsCommandsRun() throws {
     try Workplace.with { place in
       try write("[Service]\nExecStart=/bin/true\nRestrat=always\n", place, "repo/units/a.service")
       let read = try HostProgram.run([
-        "python3", "-c",
+        "/usr/bin/python3", "-c",
         """
         import sys, yaml
         workflow = yaml.safe_load(open(sys.argv[1]))
@@ -95,7 +96,7 @@ import Testing
   }
 
   /// The security report says what `systemd-analyze security` says of every service that systemd ships.
-  @Test func exposureIsTheTools() throws {
+  @Test(.requires(.systemd)) func exposureIsTheTools() throws {
     try Workplace.with { place in
       let stock = "/lib/systemd/system"
       try HostFile.makeDirectories(place.folder + "/s", mode: 0o755)

@@ -1,5 +1,6 @@
 import Host
 import Encodings
+import Requirements
 import Testing
 
 /// `imagegen lint` on files and folders as they lie about.
@@ -57,7 +58,7 @@ import Testing
     }
   }
 
-  @Test func formsForOtherPrograms() throws {
+  @Test(.requires(.python)) func formsForOtherPrograms() throws {
     try Workplace.with { place in
       try write(place)
       let sarif = try place.run("lint", "u", "--format", "sarif")

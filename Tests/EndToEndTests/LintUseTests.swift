@@ -1,5 +1,6 @@
 import Host
 import Encodings
+import Requirements
 import Testing
 
 /// The linter as people and their hooks use it: fixes, differences, settings, baselines.
@@ -32,7 +33,7 @@ import Testing
     try #require(try outcome.json()["diagnostics"]?.elements).compactMap { $0["code"]?.text }
   }
 
-  @Test func differencesAreWhatFixesWrite() throws {
+  @Test(.requires(.git, .patch)) func differencesAreWhatFixesWrite() throws {
     try Workplace.with { place in
       try write(place, ["u/a.service": Self.wrong, "u/b.service": "[Service]\nExecStart=/bin/true\n"])
       try #require(try HostProgram.run(["chmod", "640", place.folder + "/u/a.service"]).status == 0)
@@ -82,7 +83,8 @@ import Testing
   }
 
   /// A real file system that is really full. Mounting takes root, as CI has.
-  @Test func `a full disk changes no file, and the message says that it is full`() throws {
+  @Test(.requires(.mounting))
+  func `a full disk changes no file, and the message says that it is full`() throws {
     try Workplace.with { place in
       try HostFile.makeDirectories(place.folder + "/u", mode: 0o755)
       let mount = try HostProgram.run([

@@ -1,9 +1,10 @@
 import Host
 import Repository
+import Requirements
 import Testing
 
 /// A PXE directory is copied to another place by the commands of docs/machines/network-boot.md.
-@Suite struct MirrorTests {
+@Suite(.requires(.bootImage, .rsync)) struct MirrorTests {
   /// Copied in its order the other place serves a whole generation after every step: the former one, then the new one.
   @Test func everyStepOfTheCopyServesAWholeGeneration() throws {
     try Workplace.with { place in

@@ -1,5 +1,6 @@
 import Host
 import Encodings
+import Requirements
 import Testing
 
 /// Every Nix file that is written, as Nix reads it.
@@ -9,7 +10,7 @@ import Testing
     return Outcome(try HostProgram.run([program, "--store", "dummy://"] + words))
   }
 
-  @Test func everyFileParses() throws {
+  @Test(.requires(.nix)) func everyFileParses() throws {
     try Workplace.with { place in
       try place.require("build", "--all")
       try place.require("build", "--all", "--profiles", "profiles/examples", "--out", "out/grown")
@@ -22,7 +23,7 @@ import Testing
   }
 
   /// disko's tree with the numbers of the profile: 100 GiB by serial number, 512 MiB, 80 GiB, the rest.
-  @Test func disksAreAsTheProfileSays() throws {
+  @Test(.requires(.nix)) func disksAreAsTheProfileSays() throws {
     try Workplace.with { place in
       try place.require("build", "--all")
       for node in ["node01", "node02", "node03"] {
@@ -78,7 +79,7 @@ import Testing
   }
 
   /// NixOS and hosts without it get the same units and configuration, directive by directive.
-  @Test func servicesAreTheUnitsThatAreWritten() throws {
+  @Test(.requires(.nix)) func servicesAreTheUnitsThatAreWritten() throws {
     try Workplace.with { place in
       try place.require("build", "--all")
       for node in ["node01", "node02", "node03"] {

@@ -1,8 +1,9 @@
 import Host
+import Requirements
 import Testing
 
 /// `init --flake` with the real Nix and git, and what the verbs say of such a fleet. Rollouts are in Tests/Rollout/Lab.
-@Suite struct OwnFlakeTests {
+@Suite(.requires(.git, .nix)) struct OwnFlakeTests {
   /// Runs a script in an empty directory with an awkward name. `flake DIR NAME…` writes a flake and adds it to git.
   private func shell(_ script: String, in place: Workplace) throws -> Outcome {
     let start = #"""

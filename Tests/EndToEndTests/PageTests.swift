@@ -1,6 +1,7 @@
 import Host
 import Encodings
 import Repository
+import Requirements
 import Testing
 
 /// Pages and pictures as a browser shows them.
@@ -12,7 +13,7 @@ import Testing
     return try #require(try JSONReader.parse(result.output)["pages"]?.elements)
   }
 
-  @Test func reportsAreReadableOnScreensWideAndNarrow() throws {
+  @Test(.requires(.chromium, .dejaVuFonts, .python)) func reportsAreReadableOnScreensWideAndNarrow() throws {
     try Workplace.with { place in
       try place.require("build", "node01", "magnus")
       let nodes = [
@@ -46,7 +47,8 @@ import Testing
     }
   }
 
-  @Test func `every link of the pages leads to a file of the results`() throws {
+  @Test(.requires(.chromium, .dejaVuFonts, .python))
+  func `every link of the pages leads to a file of the results`() throws {
     try Workplace.with { place in
       try place.require("build", "plasmacloud")
       try place.require("build", "node02")
@@ -78,7 +80,7 @@ import Testing
     }
   }
 
-  @Test func graphsAreDrawnOfAllThereIs() throws {
+  @Test(.requires(.graphviz)) func graphsAreDrawnOfAllThereIs() throws {
     try Workplace.with { place in
       let units = place.folder + "/root/etc/systemd/system"
       try HostFile.makeDirectories(units, mode: 0o755)

@@ -1,9 +1,10 @@
 import Host
+import Requirements
 import Testing
 
 /// Where the image comes from that `imagegen publish` gives a node. Nothing here can build NixOS: a folder made by hand
 /// stands for what Nix leaves, as netboot.nix lays it out.
-@Suite struct PublishImageTests {
+@Suite(.requires(.bootImage)) struct PublishImageTests {
   private static let system = "1p5n5zl4dlyjcdhh4r8m2q6m0xg7zsbf-nixos-system-installer-25.11"
   private static let drivers = ["virtio_pci", "virtio_blk", "virtio_net"]
 
@@ -55,7 +56,7 @@ import Testing
     try place.run(["publish", "plasmacloud/node01", "--to", "pxe"])
   }
 
-  @Test func bootsWhatNixBuilt() throws {
+  @Test(.requires(.cpio, .squashfs, .zstd)) func bootsWhatNixBuilt() throws {
     try Workplace.with { place in
       try run(place, Self.nixos, ["SYSTEM": Self.system])
       try say(place, "netboot: {image: {nixos: ../../result}}")
@@ -70,11 +71,13 @@ import Testing
     }
   }
 
-  @Test(arguments: [
-    ("result/initrd", "NB009", "it contains no initrd"),
-    ("result/bzImage", "NB009", "it contains neither bzImage nor Image"),
-    ("result/netboot.ipxe", "NB009", "it contains no netboot.ipxe"),
-  ])
+  @Test(
+    .requires(.cpio, .squashfs, .zstd),
+    arguments: [
+      ("result/initrd", "NB009", "it contains no initrd"),
+      ("result/bzImage", "NB009", "it contains neither bzImage nor Image"),
+      ("result/netboot.ipxe", "NB009", "it contains no netboot.ipxe"),
+    ])
   func aBuildThatLacksSomethingIsRefused(_ taken: (path: String, code: String, text: String)) throws {
     try Workplace.with { place in
       try run(place, "\(Self.nixos)\nrm \(taken.path)", ["SYSTEM": Self.system])
@@ -88,7 +91,8 @@ import Testing
   }
 
   /// A module that is packed is unpacked in the image: busybox loads plain ones only.
-  @Test(arguments: ["", ".xz", ".zst"]) func takesAKernelOfTheProfile(_ ending: String) throws {
+  @Test(.requires(.cpio, .xz, .zstd), arguments: ["", ".xz", ".zst"])
+  func takesAKernelOfTheProfile(_ ending: String) throws {
     try Workplace.with { place in
       try run(
         place, Self.kernel, ["DRIVERS": Self.drivers.joined(separator: " "), "ENDING": ending])
@@ -107,7 +111,8 @@ import Testing
     }
   }
 
-  @Test func `a missing program is named with all packages that the host lacks`() throws {
+  @Test(.requires(.xz, .zstd))
+  func `a missing program is named with all packages that the host lacks`() throws {
     try Workplace.with { place in
       try run(place, Self.kernel, ["DRIVERS": Self.drivers.joined(separator: " "), "ENDING": ".xz"])
       try run(place, "mkdir bin; ln -s $(command -v busybox ldd zstd) bin")

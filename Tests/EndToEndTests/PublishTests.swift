@@ -1,10 +1,11 @@
 import Host
 import Encodings
+import Requirements
 import SeededRandom
 import Testing
 
 /// `imagegen publish`, with a kernel of a few bytes: what is in it matters to machines alone.
-@Suite struct PublishTests {
+@Suite(.requires(.bootImage)) struct PublishTests {
   private func with(_ body: (Workplace) throws -> Void) throws {
     try Workplace.with { place in
       try HostFile.makeDirectories(place.folder + "/modules/6.1.0", mode: 0o755)
@@ -34,6 +35,14 @@ import Testing
 
   private func script(_ place: Workplace) throws -> String {
     try place.text("pxe/current/http/mac/52-54-00-00-01-01.ipxe")
+  }
+
+  @Test func `a dynamically linked installer is refused`() throws {
+    try with { place in
+      let outcome = try place.run(["publish", "plasmacloud/node01", "--installer", "/bin/sh"] + Self.source)
+      #expect(outcome.status == 3 && outcome.errors.contains("/bin/sh is not a static program"), "\(outcome)")
+      #expect(try HostFile.status(place.folder + "/pxe/current") == nil)
+    }
   }
 
   /// Neither images nor scripts show where and when they were made: path, clock, time zone, locale, umask, owner and
@@ -315,7 +324,7 @@ import Testing
   }
 
   /// No line of any private file of the secret store is in anything that is published, packed or not.
-  @Test func nothingSecretIsPublished() throws {
+  @Test(.requires(.zstd)) func nothingSecretIsPublished() throws {
     try with { place in
       try place.mint()
       _ = try publish(place, "plasmacloud/node01")

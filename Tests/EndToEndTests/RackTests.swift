@@ -1,9 +1,10 @@
 import Encodings
 import Host
+import Requirements
 import Testing
 
 /// A rack's life through `imagegen publish`, with a kernel of a few bytes and a stand-in for mmdebstrap.
-@Suite struct RackTests {
+@Suite(.requires(.bootImage, .squashfs)) struct RackTests {
   private struct Rack {
     let place: Workplace
 
@@ -132,7 +133,8 @@ import Testing
     }
   }
 
-  @Test func `the installer's scripts pass shellcheck, and a kernel argument stays text`() throws {
+  @Test(.requires(.cpio))
+  func `the installer's scripts pass shellcheck, and a kernel argument stays text`() throws {
     try with { rack in
       try rack.node("a1", 1, "kernel: {arguments: ['x=$(id);y']}")
       try rack.publish("a1 --arm")

@@ -1,7 +1,8 @@
+import Requirements
 import Testing
 
 /// The environment file that `{secret-value: …}` becomes. Tests/Rollout/Lab/values.py gives it to systemd.
-@Suite struct SecretValueTests {
+@Suite(.requires(.openSSH)) struct SecretValueTests {
   @Test(arguments: [
     ("as: 'postgres://app:{value}@db/app'", "postgres://app:a%2Fb%20%C3%A9~@db/app"),
     (
@@ -35,7 +36,8 @@ import Testing
     }
   }
 
-  @Test func `the value is only in private extra files, and the flake names the file`() throws {
+  @Test(.requires(.nix))
+  func `the value is only in private extra files, and the flake names the file`() throws {
     try SecretShop.with { shop in
       try shop.require("imagegen build shop")
       let holders = try shop.require("grep -rl \(SecretShop.token) out").split(separator: "\n")

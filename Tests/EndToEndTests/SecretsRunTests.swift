@@ -1,4 +1,5 @@
 import Host
+import Requirements
 import Testing
 
 /// `imagegen secrets` and what `build` says of certificates, by clocks of all kinds.
@@ -20,7 +21,7 @@ import Testing
     }
   }
 
-  @Test(arguments: ["1970-01-02", "1999-12-31", "2085-01-01"])
+  @Test(.requires(.faketime), arguments: ["1970-01-02", "1999-12-31", "2085-01-01"])
   func `no certificate is dated by a clock that is clearly wrong`(time: String) throws {
     try Workplace.with { place in
       let refused = try run(place, at: time, "secrets", "plasmacloud")
@@ -30,7 +31,7 @@ import Testing
     }
   }
 
-  @Test func `a build warns of certificates that have expired or soon will`() throws {
+  @Test(.requires(.faketime)) func `a build warns of certificates that have expired or soon will`() throws {
     try Workplace.with { place in
       try place.require("secrets", "plasmacloud")
       let now = try place.require("build", "plasmacloud/node01")
@@ -45,7 +46,7 @@ import Testing
     }
   }
 
-  @Test func `git takes no key and no result`() throws {
+  @Test(.requires(.git)) func `git takes no key and no result`() throws {
     for isFirst in [true, false] {
       try Workplace.with { place in
         let git = { (words: String...) in

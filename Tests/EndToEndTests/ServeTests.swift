@@ -1,8 +1,9 @@
 import Host
+import Requirements
 import Testing
 
 /// What `imagegen serve` refuses; `Tests/VM/netboot` boots machines from it.
-@Suite struct ServeTests {
+@Suite(.requires(.bootImage)) struct ServeTests {
   @Test func mistakesAreSaid() throws {
     try Workplace.with { place in
       try HostFile.makeDirectories(place.folder + "/modules/6.1.0/kernel", mode: 0o755)

@@ -1,6 +1,7 @@
 import Host
 import Encodings
 import Repository
+import Requirements
 import Testing
 
 /// The files that services read on the node.
@@ -16,7 +17,7 @@ import Testing
                 print('.'.join(map(str, error.path)), error.message)
     """
 
-  @Test func clusterConfigSatisfiesBothSchemas() throws {
+  @Test(.requires(.pythonJSONSchema)) func clusterConfigSatisfiesBothSchemas() throws {
     try Workplace.with { place in
       try place.require("build", "--all")
       try place.require("build", "--all", "--profiles", "profiles/examples", "--out", "grown")
@@ -41,7 +42,8 @@ import Testing
         HostFile.read(Repository.root + "/nix/cluster-config.schema.json", limit: 1 << 20))
       let schemas = [ours, try JSONReader.parse(Array(Self.firstSchema.utf8))]
       let input = JSONValue.object(["schemas": .array(schemas), "instances": .array(instances)])
-      let result = Outcome(try HostProgram.run(["python3", "-c", Self.validate], input: input.compact))
+      let result = Outcome(
+        try HostProgram.run(["/usr/bin/python3", "-c", Self.validate], input: input.compact))
       try #require(result.status == 0, "\(result.errors)")
       #expect(result.output == "")
     }

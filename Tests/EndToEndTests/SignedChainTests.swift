@@ -1,8 +1,9 @@
 import Host
+import Requirements
 import Testing
 
 /// Debian's signed programs in a published tree; `Tests/VM/netboot-secure` boots them with Microsoft's keys.
-@Suite struct SignedChainTests {
+@Suite(.requires(.bootImage, .signedGRUB, .signedShim)) struct SignedChainTests {
   /// Any program with a signature stands for a kernel here: who signed it is the firmware's to say.
   private static let signed = "/usr/lib/shim/mmx64.efi.signed"
 

@@ -1,5 +1,6 @@
 import Host
 import Encodings
+import Requirements
 import Testing
 
 /// `imagegen simulate` on folders as they lie about.
@@ -35,7 +36,7 @@ import Testing
 
   private let base = ["simulate", "u", "--closed", "--target", "main.target"]
 
-  @Test func theDocumentIsTheContracts() throws {
+  @Test(.requires(.python)) func theDocumentIsTheContracts() throws {
     try within { place in
       // The strict reader takes no fractions: Python's does.
       let program = """

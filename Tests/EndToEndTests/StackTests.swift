@@ -1,9 +1,10 @@
 import Host
 import Repository
+import Requirements
 import Testing
 
 /// The examples of Debian's own services, as far as no node is asked. Tests/Rollout/Lab/shop.py has the rest.
-@Suite struct StackTests {
+@Suite(.requires(.git)) struct StackTests {
   /// Builds one of them, as the only fleet of a repository.
   private func withStack(_ name: String, _ body: (Workplace) throws -> Void) throws {
     try Workplace.with { place in

@@ -1,5 +1,6 @@
 import Host
 import Encodings
+import Requirements
 import Testing
 
 /// What a newcomer types first.
@@ -72,7 +73,7 @@ import Testing
     }
   }
 
-  @Test func theManualPageIsClean() throws {
+  @Test(.requires(.groff)) func theManualPageIsClean() throws {
     try Workplace.with { place in
       let page = try place.require("man").output
       let program = try #require(HostProgram.find("groff"), "groff is not installed")

@@ -1,6 +1,7 @@
 @testable import CommandLineKit
 import Host
 @testable import ImagegenCommands
+import Requirements
 import Testing
 
 /// Every option that names a place to write to, against every kind of place: no file that was there is lost.
@@ -185,7 +186,8 @@ import Testing
     case absent, empty, own, foreign, profiles, secrets, link, readOnly, full, noRename, absentWithoutRename
   }
 
-  @Test func `no command loses a file in any place that it is told to write to`() async throws {
+  @Test(.requires(.bindfs, .bootImage, .mounting))
+  func `no command loses a file in any place that it is told to write to`() async throws {
     try await Workplace.with { place in
       try prepare(place)
       try await withThrowingTaskGroup(of: Void.self) { group in

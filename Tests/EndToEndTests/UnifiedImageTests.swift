@@ -1,8 +1,9 @@
 import Host
+import Requirements
 import Testing
 
 /// Unified kernel images, as binutils and sbsigntool see them; `Tests/VM/netboot-secure` boots them.
-@Suite struct UnifiedImageTests {
+@Suite(.requires(.bootImage, .efiStub, .openSSL)) struct UnifiedImageTests {
   private static let image = "pxe/current/efi/plasmacloud-node01.efi"
   private static let source = ["--to", "pxe", "--kernel", "host/boot/vmlinuz-6.1.0", "--server", "192.0.2.1"]
 
@@ -72,7 +73,7 @@ import Testing
     }
   }
 
-  @Test func isSignedByTheKeyGiven() throws {
+  @Test(.requires(.sbsigntool)) func isSignedByTheKeyGiven() throws {
     try with { place in
       let signing = ["--sign-key", "db.key", "--sign-cert", "db.crt"]
       try publish(place, signing[0], signing[1], signing[2], signing[3])

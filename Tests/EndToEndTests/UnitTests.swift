@@ -1,4 +1,5 @@
 import Host
+import Requirements
 import Testing
 
 /// The units that are written, as systemd takes them.
@@ -37,7 +38,7 @@ import Testing
   }
 
   /// Not a word on any unit of any node.
-  @Test func systemdHasNothingToSay() throws {
+  @Test(.requires(.systemd)) func systemdHasNothingToSay() throws {
     try Workplace.with { place in
       try place.mint()
       try place.require("build", "--all")
@@ -59,7 +60,7 @@ import Testing
   }
 
   /// The check of the check: one wrong line in one unit is said.
-  @Test func theVerificationIsReal() throws {
+  @Test(.requires(.systemd)) func theVerificationIsReal() throws {
     try Workplace.with { place in
       try place.require("build", "homer")
       let root = try root(place, "out/unibus/homer")
@@ -72,7 +73,7 @@ import Testing
     }
   }
 
-  @Test func `only services that need privileges have an exposure above 2`() throws {
+  @Test(.requires(.systemd)) func `only services that need privileges have an exposure above 2`() throws {
     try Workplace.with { place in
       try place.require("build", "--all")
       for node in try place.nodes() {

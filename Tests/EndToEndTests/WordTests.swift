@@ -1,6 +1,7 @@
 import Encodings
 import Glibc
 import Host
+import Requirements
 import Testing
 
 /// What the program says, to people and to programs.
@@ -57,7 +58,7 @@ import Testing
     }
   }
 
-  @Test func `relative paths are found where /proc is not mounted`() throws {
+  @Test(.requires(.namespaces)) func `relative paths are found where /proc is not mounted`() throws {
     try Workplace.with { place in
       try HostFile.makeDirectories(place.folder + "/units", mode: 0o755)
       try HostFile.write(

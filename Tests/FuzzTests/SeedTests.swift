@@ -1,11 +1,12 @@
 import Host
 import Repository
+import Requirements
 import SeededRandom
 import Testing
 
 /// What `Tests/Soak/fuzz` starts from, without libFuzzer. A broken promise of a reader ends the run.
 @Suite struct SeedTests {
-  @Test(arguments: FuzzedReader.allCases)
+  @Test(.requires(.openSSL), arguments: FuzzedReader.allCases)
   func `a reader keeps its promises for its seeds and for damaged copies`(_ reader: FuzzedReader) throws {
     let seeds = try reader.seeds
     try #require(!seeds.isEmpty)

@@ -1,4 +1,5 @@
 import Host
+import Requirements
 import Testing
 
 /// Bad fleets, one in each folder of `Cases`, and the exact text that `imagegen check` says of them.
@@ -8,7 +9,7 @@ import Testing
 /// `IMAGEGEN_RECORD=1` writes what is said now into `expected.txt` and fails all the same: what
 /// was recorded has to be read by somebody before it counts.
 @Suite struct GoldenTests {
-  @Test(arguments: GoldenCase.all) func saysWhatIsWrong(with golden: GoldenCase) throws {
+  @Test(.requires(.git), arguments: GoldenCase.all) func saysWhatIsWrong(with golden: GoldenCase) throws {
     let actual = try golden.answer().text
     let expected = try golden.expected()
     if HostEnvironment.value("IMAGEGEN_RECORD") == "1", actual != expected {

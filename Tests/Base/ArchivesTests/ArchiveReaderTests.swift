@@ -1,9 +1,10 @@
 import Archives
 import Digests
 import Host
+import Requirements
 import Testing
 
-@Suite struct ArchiveReaderTests {
+@Suite(.requires(.bsdtar)) struct ArchiveReaderTests {
   private func archive(_ arguments: [String]) throws -> [UInt8] {
     let folder = try HostFile.makeTemporaryDirectory(prefix: "imagegen-archive")
     try HostFile.makeDirectories("\(folder)/etc", mode: 0o755)

@@ -1,6 +1,7 @@
 import Archives
 import Digests
 import Host
+import Requirements
 import Testing
 
 @Suite struct ArchiveWriterTests {
@@ -19,9 +20,12 @@ import Testing
     #expect(entries[2].size == 70_000)
   }
 
-  @Test(arguments: [
-    (ArchiveCompression.none, ["cat"]), (.gzip(level: 9), ["gzip", "-d"]), (.zstd(level: 3), ["zstd", "-d"]),
-  ])
+  @Test(
+    .requires(.cpio, .zstd),
+    arguments: [
+      (ArchiveCompression.none, ["cat"]), (.gzip(level: 9), ["gzip", "-d"]),
+      (.zstd(level: 3), ["zstd", "-d"]),
+    ])
   func otherProgramsUnpackIt(compression: ArchiveCompression, unpacker: [String]) throws {
     let bytes = try ArchiveWriter.cpio(Self.members, compression: compression)
     let plain = try HostProgram.run(unpacker, input: bytes)

@@ -1,5 +1,6 @@
 import Compression
 import Host
+import Requirements
 import Testing
 
 @Suite struct ZstdFrameTests {
@@ -25,7 +26,8 @@ import Testing
     return reader.isComplete ? found : nil
   }
 
-  @Test(arguments: [18, 1000, 1 << 20]) func framesAreWhatTheProgramReads(piece: Int) throws {
+  @Test(.requires(.zstd), arguments: [18, 1000, 1 << 20])
+  func framesAreWhatTheProgramReads(piece: Int) throws {
     for content in [Self.content, [], [65]] {
       let frame = try #require(ZstdFrame.compress(content))
       #expect(try HostProgram.run(["zstd", "-dc"], input: frame).output == content)
@@ -65,7 +67,7 @@ import Testing
     #expect(write(Self.content, size: Self.content.count + 1, piece: 1 << 20, threads: 1) == nil)
   }
 
-  @Test func whatIsNotTheFrameIsRefused() throws {
+  @Test(.requires(.zstd)) func whatIsNotTheFrameIsRefused() throws {
     let frame = try #require(ZstdFrame.compress(Self.content))
     let size = Self.content.count
     #expect(throws: ZstdError.contentSize) { try read(frame, size: size - 1, piece: 1 << 20) }

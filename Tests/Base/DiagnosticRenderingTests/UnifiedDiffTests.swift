@@ -1,5 +1,6 @@
 import DiagnosticRendering
 import Host
+import Requirements
 import SeededRandom
 import Testing
 
@@ -47,9 +48,11 @@ import Testing
         """)
   }
 
-  @Test(arguments: [
-    "plain.service", "u/two words.service", "u/q\"uo\\te.service", "ü.service", "a\tb.service",
-  ])
+  @Test(
+    .requires(.git, .patch),
+    arguments: [
+      "plain.service", "u/two words.service", "u/q\"uo\\te.service", "ü.service", "a\tb.service",
+    ])
   func `names arrive whole`(path: String) throws {
     let old = Array("a\nb\n".utf8)
     let new = Array("a\nc\n".utf8)
@@ -58,7 +61,7 @@ import Testing
   }
 
   /// Texts of few kinds of lines, with changes all over, ends without line feeds and stray bytes among them.
-  @Test func `both programs make the new text of the old one`() throws {
+  @Test(.requires(.git, .patch)) func `both programs make the new text of the old one`() throws {
     let seed = SeededGenerator.seed
     var random = SeededGenerator(seed: seed)
     let kinds =

@@ -1,5 +1,6 @@
 import Digests
 import Host
+import Requirements
 import Testing
 
 @Suite struct SHA256Tests {
@@ -39,7 +40,7 @@ import Testing
     }
   }
 
-  @Test func textAndBytesComeBack() throws {
+  @Test(.requires(.xxd)) func textAndBytesComeBack() throws {
     let digest = SHA256.digest(of: [1, 2, 3])
     #expect(SHA256Digest(digest.description) == digest)
     #expect(SHA256Digest(bytes: digest.bytes) == digest)

@@ -1,4 +1,5 @@
 import Host
+import Requirements
 import Testing
 
 @Suite struct HostWorkspaceTests {
@@ -69,7 +70,7 @@ import Testing
     }
   }
 
-  @Test func `no program runs but git, and only inside`() throws {
+  @Test(.requires(.git)) func `no program runs but git, and only inside`() throws {
     try withWorkspace { workspace, outside in
       for directory in [workspace.top, outside] { _ = try Git(directory: directory).records(["init"]) }
       workspace.enter {
@@ -80,7 +81,9 @@ import Testing
     }
   }
 
-  @Test(arguments: ["core.fsmonitor", "filter.own.clean", "filter.own.process", "filter.a=b.clean"])
+  @Test(
+    .requires(.git),
+    arguments: ["core.fsmonitor", "filter.own.clean", "filter.own.process", "filter.a=b.clean"])
   func `git runs no program that the repository names`(key: String) throws {
     try withWorkspace { workspace, outside in
       let (git, mark) = (Git(directory: workspace.top), outside + "/ran")

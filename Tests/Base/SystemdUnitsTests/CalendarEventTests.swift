@@ -1,5 +1,6 @@
 import Encodings
 import Host
+import Requirements
 import SeededRandom
 import SystemdUnits
 import Testing
@@ -74,7 +75,7 @@ import Testing
     }
   }
 
-  @Test func `what people write is read as systemd reads it`() throws {
+  @Test(.requires(.systemd)) func `what people write is read as systemd reads it`() throws {
     try compare(
       [
         "minutely", "Hourly", "daily", "weekly", "monthly", "quarterly", "semiannually", "yearly", "anually",
@@ -87,7 +88,7 @@ import Testing
       ], 2024, 2, 28)
   }
 
-  @Test func `what systemd refuses is refused`() throws {
+  @Test(.requires(.systemd)) func `what systemd refuses is refused`() throws {
     try compare(
       [
         "", "x", "25:00", "12", "12:", "Sat..Mon", "Mon..", "Mond", "Mon..Tue..Wed", "*-*~07..01", "+5:00",
@@ -98,7 +99,7 @@ import Testing
       ], 2024, 2, 28)
   }
 
-  @Test func `random expressions agree with systemd`() throws {
+  @Test(.requires(.systemd)) func `random expressions agree with systemd`() throws {
     let seed = SeededGenerator.seed
     var generator = SeededGenerator(seed: seed)
     print("seed of the calendar test: \(seed)")

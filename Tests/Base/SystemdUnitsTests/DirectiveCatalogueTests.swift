@@ -1,12 +1,13 @@
 import Host
 import Repository
+import Requirements
 import SystemdUnits
 import Testing
 
 @Suite struct DirectiveCatalogueTests {
   /// Both ways: all that the installed systemd knows is in the table, and what is in the table for
   /// its version and not in the dump is an error.
-  @Test func `knows what the installed systemd knows`() throws {
+  @Test(.requires(.systemd)) func `knows what the installed systemd knows`() throws {
     let dump = try HostProgram.run([SystemdProbe.program, "--dump-configuration-items"])
     try #require(dump.status == 0)
     var section: UnitSection?

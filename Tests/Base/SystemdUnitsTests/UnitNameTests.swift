@@ -1,4 +1,5 @@
 import Host
+import Requirements
 import SeededRandom
 import SystemdUnits
 import Testing
@@ -32,7 +33,7 @@ import Testing
     #expect(UnitName(String(repeating: "a", count: 248) + ".service") == nil)
   }
 
-  @Test func `escapes as systemd-escape does`() throws {
+  @Test(.requires(.systemd)) func `escapes as systemd-escape does`() throws {
     let seed = SeededGenerator.seed
     var random = SeededGenerator(seed: seed)
     let alphabet = Array("ab09/.-_:@\\%~ ä€".unicodeScalars)
@@ -47,12 +48,12 @@ import Testing
     }
   }
 
-  @Test(arguments: [".a", "..", "a..b", "-", "/", "//", "a//b/"])
+  @Test(.requires(.systemd), arguments: [".a", "..", "a..b", "-", "/", "//", "a//b/"])
   func `escapes odd texts as systemd-escape does`(_ text: String) throws {
     #expect([UnitEscaping.escape(text)] == (try systemdEscape([], [text])))
   }
 
-  @Test(arguments: ["/", "//", "/a/./b//", "/.a", "/a/..b", "/."])
+  @Test(.requires(.systemd), arguments: ["/", "//", "/a/./b//", "/.a", "/a/..b", "/."])
   func `escapes odd paths as systemd-escape does`(_ path: String) throws {
     #expect([UnitEscaping.escape(path: path)] == (try systemdEscape(["--path"], [path])))
   }

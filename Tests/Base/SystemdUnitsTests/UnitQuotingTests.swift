@@ -1,4 +1,5 @@
 import Host
+import Requirements
 import SeededRandom
 import SystemdUnits
 import Testing
@@ -32,7 +33,7 @@ import Testing
 
   /// Words survive quoting: systemd's own loader gives them back, `$` still doubled because it is the
   /// start of the program that takes it away.
-  @Test func `systemd reads arguments back`() throws {
+  @Test(.requires(.systemd)) func `systemd reads arguments back`() throws {
     let seed = SeededGenerator.seed
     var random = SeededGenerator(seed: seed)
     let commands = (0..<400).map { _ in
@@ -51,7 +52,7 @@ import Testing
     }
   }
 
-  @Test func `systemd reads environment assignments back`() throws {
+  @Test(.requires(.systemd)) func `systemd reads environment assignments back`() throws {
     let seed = SeededGenerator.seed
     var random = SeededGenerator(seed: seed)
     // The dump prints values as they are, so they must not break its lines.

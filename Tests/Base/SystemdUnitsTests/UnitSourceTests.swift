@@ -1,5 +1,6 @@
 import Diagnostics
 import Host
+import Requirements
 import SeededRandom
 import SystemdUnits
 import Testing
@@ -77,7 +78,7 @@ import Testing
     }
   }
 
-  @Test func `stock units are read without loss`() throws {
+  @Test(.requires(.systemd)) func `stock units are read without loss`() throws {
     let folder = "/lib/systemd/system"
     var count = 0
     for entry in try HostFile.list(folder) where entry.kind == .file {
@@ -91,7 +92,7 @@ import Testing
   }
 
   /// What systemd takes a hostile file for, word for word.
-  @Test func `odd values are read as systemd reads them`() throws {
+  @Test(.requires(.systemd)) func `odd values are read as systemd reads them`() throws {
     let text = """
       \u{feff}# top
       [Unit]

@@ -2,6 +2,7 @@ import Diagnostics
 import DiskPlanning
 import FleetModel
 import Host
+import Requirements
 import SeededRandom
 import Testing
 
@@ -28,7 +29,8 @@ import Testing
         ])
   }
 
-  @Test(arguments: [DiskRequest.Firmware.uefi, .bios], [DiskRequest.Layout.lvm, .singleExt4])
+  @Test(
+    .requires(.gdisk), arguments: [DiskRequest.Firmware.uefi, .bios], [DiskRequest.Layout.lvm, .singleExt4])
   func `sgdisk lays the plan out in the same sectors`(
     firmware: DiskRequest.Firmware, layout: DiskRequest.Layout
   ) throws {
@@ -60,7 +62,7 @@ import Testing
   }
 
   private func tool(_ name: String) throws -> String {
-    try #require(HostProgram.find(name), "\(name) is not installed")
+    try #require(SystemProgram.find(name), "\(name) is not installed")
   }
 }
 

@@ -1,5 +1,6 @@
 import Encodings
 import Host
+import Requirements
 import Testing
 
 /// A disk is wiped once for each time that an operator asked for it.
@@ -15,7 +16,8 @@ import Testing
     #expect(try #require(found.history).count <= 4)
   }
 
-  @Test func `published roots, the boot image and the guard before disko do what the model does`()
+  @Test(.requires(.bootImage, .cpio, .nix, .zstd))
+  func `published roots, the boot image and the guard before disko do what the model does`()
     async throws
   {
     try await Workplace.with { place in
@@ -74,7 +76,8 @@ import Testing
     return programs
   }
 
-  @Test func `an installed node takes neither old releases nor those of others`() throws {
+  @Test(.requires(.rootOrNamespaces))
+  func `an installed node takes neither old releases nor those of others`() throws {
     try Workplace.with { place in
       try HostFile.removeTree(place.profiles + "/examples")
       try place.require("secrets", "unibus")

@@ -1,5 +1,6 @@
 import Host
 import Encodings
+import Requirements
 import Testing
 
 @testable import Profiles
@@ -32,7 +33,7 @@ import Testing
 
   private func findings(in files: [String], then check: String = "") throws -> String {
     let schema = FleetFixture.root + "/profiles/imagegen.schema.json"
-    let result = try HostProgram.run(["python3", "-c", Self.program + "\n" + check, schema] + files)
+    let result = try HostProgram.run(["/usr/bin/python3", "-c", Self.program + "\n" + check, schema] + files)
     try #require(result.status == 0, "\(String(decoding: result.errors, as: UTF8.self))")
     return String(decoding: result.output, as: UTF8.self)
   }
@@ -55,22 +56,23 @@ import Testing
     #expect(isSame, "run: imagegen schema > profiles/imagegen.schema.json")
   }
 
-  @Test func theSchemaItselfIsValid() throws {
+  @Test(.requires(.pythonJSONSchema, .pythonYAML)) func theSchemaItselfIsValid() throws {
     #expect(try findings(in: [], then: "validator.check_schema(schema)") == "")
   }
 
-  @Test func shippedProfilesAreValid() throws {
+  @Test(.requires(.pythonJSONSchema, .pythonYAML)) func shippedProfilesAreValid() throws {
     let profiles = try files(below: FleetFixture.root + "/profiles")
     #expect(profiles.count > 20)
     #expect(try findings(in: profiles) == "")
   }
 
-  @Test func theGoldenBaseIsValid() throws {
+  @Test(.requires(.pythonJSONSchema, .pythonYAML)) func theGoldenBaseIsValid() throws {
     #expect(try findings(in: files(below: FleetFixture.root + "/Tests/GoldenTests/Base")) == "")
   }
 
   /// What the tool refuses for its form an editor underlines: the schema is not just permissive.
   @Test(
+    .requires(.pythonJSONSchema, .pythonYAML),
     arguments: [
       "unknown-key", "port-too-large", "role-as-word", "bad-mac", "upper-case-name",
       "unknown-choice",

@@ -1,12 +1,13 @@
 import Diagnostics
 import FleetModel
 import Host
+import Requirements
 import SecretGeneration
 import SecretStore
 import Testing
 
 /// CAs that another CA signed, as companies have them: `clients` is an intermediate one, its file has the way to the root.
-@Suite struct AuthorityChainTests {
+@Suite(.requires(.openSSL)) struct AuthorityChainTests {
   /// Makes `root`, `middle` and so on, each signed by the one before, and `clients` of the last.
   ///
   /// - Returns: A time at which all are valid.
@@ -56,7 +57,7 @@ import Testing
     try workshop.put(bytes, "authorities/clients.crt", mode: 0o644)
   }
 
-  @Test(arguments: [["root"], ["root", "middle"]])
+  @Test(.requires(.python), arguments: [["root"], ["root", "middle"]])
   func `programs that trust the root alone accept what an intermediate CA signed`(parents: [String]) throws {
     let workshop = try Workshop()
     let now = try make(workshop, parents: parents)

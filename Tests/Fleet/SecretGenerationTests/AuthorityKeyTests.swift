@@ -1,13 +1,14 @@
 import Diagnostics
 import FleetModel
 import Host
+import Requirements
 import SecretGeneration
 import SecretStore
 import Synchronization
 import Testing
 
 /// CA keys as companies have them: in every form that openssl writes, and as editors save texts.
-@Suite struct AuthorityKeyTests {
+@Suite(.requires(.openSSL)) struct AuthorityKeyTests {
   /// A file that a command line of openssl makes of the PEM key `base`.
   struct Form: CustomTestStringConvertible, Sendable {
     let testDescription: String

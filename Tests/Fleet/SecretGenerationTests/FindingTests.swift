@@ -1,3 +1,4 @@
+import Requirements
 import SecretGeneration
 import Diagnostics
 import FleetModel
@@ -122,6 +123,7 @@ struct Spoiling: CustomTestStringConvertible, Sendable {
 
 @Suite struct FindingTests {
   @Test(
+    .requires(.openSSL),
     arguments: Spoiling.ofRequests + Spoiling.ofFiles + Spoiling.ofPairs + Spoiling.ofCertificates
       + Spoiling.ofAuthorities)
   func isFoundAndNothingIsTouched(spoiling: Spoiling) throws {
@@ -142,7 +144,7 @@ struct Spoiling: CustomTestStringConvertible, Sendable {
     }
   }
 
-  @Test func everyRuleIsFoundByATest() throws {
+  @Test(.requires(.openSSL)) func everyRuleIsFoundByATest() throws {
     let found = Set(
       (Spoiling.ofRequests + Spoiling.ofFiles + Spoiling.ofPairs + Spoiling.ofCertificates
         + Spoiling.ofAuthorities)
@@ -222,7 +224,7 @@ struct Spoiling: CustomTestStringConvertible, Sendable {
     }
   }
 
-  @Test func certificatesEndWithTheirAuthority() throws {
+  @Test(.requires(.openSSL)) func certificatesEndWithTheirAuthority() throws {
     let workshop = try Workshop()
     let result = try workshop.mint(Demo(days: 300, leafDays: 825).request())
     #expect(result.report.diagnostics.map(\.code.description) == ["CE042", "CE042"])

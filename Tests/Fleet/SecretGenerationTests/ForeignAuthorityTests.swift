@@ -1,3 +1,4 @@
+import Requirements
 import SecretGeneration
 import Diagnostics
 import FleetModel
@@ -6,7 +7,7 @@ import SecretStore
 import Testing
 
 /// Authorities that were made elsewhere: clients of a running bus trust one already.
-@Suite struct ForeignAuthorityTests {
+@Suite(.requires(.openSSL)) struct ForeignAuthorityTests {
   /// Makes an authority with openssl, as `clients`.
   private func make(_ workshop: borrowing Workshop, _ extensions: String) throws {
     try HostFile.makeDirectories(workshop.path("authorities"), mode: 0o700)

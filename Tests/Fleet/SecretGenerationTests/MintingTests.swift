@@ -1,3 +1,4 @@
+import Requirements
 import SecretGeneration
 import Diagnostics
 import FleetModel
@@ -7,7 +8,7 @@ import SecretStore
 import Testing
 
 @Suite struct MintingTests {
-  @Test(arguments: Authority.Key.allCases)
+  @Test(.requires(.openSSL), arguments: Authority.Key.allCases)
   func opensslAcceptsEverythingStrictly(key: Authority.Key) throws {
     let workshop = try Workshop()
     let demo = Demo(keys: [key, key])
@@ -44,7 +45,7 @@ import Testing
   }
 
   /// A client of the data plane must not get in at the port for routes, nor the other way round.
-  @Test func planesAreApart() throws {
+  @Test(.requires(.openSSL)) func planesAreApart() throws {
     let workshop = try Workshop()
     // With the very same names and usages, so that only the authority tells them apart.
     try workshop.mint(Demo(dataUsages: [.client, .server]).request())
@@ -67,7 +68,7 @@ import Testing
     #expect(facts[0].keyIdentifier != facts[1].keyIdentifier)
   }
 
-  @Test func certificatesHaveTheExtensionsOfTheirKind() throws {
+  @Test(.requires(.openSSL)) func certificatesHaveTheExtensionsOfTheirKind() throws {
     let workshop = try Workshop()
     try workshop.mint(Demo().request())
     let authority = try workshop.openssl("x509", "-in", "authorities/routes.crt", "-noout", "-text").output
@@ -91,7 +92,7 @@ import Testing
     #expect(serials.allSatisfy { "4567".contains($0.dropFirst(7).prefix(1)) })
   }
 
-  @Test func factsAreThoseOfOpenSSL() throws {
+  @Test(.requires(.openSSL)) func factsAreThoseOfOpenSSL() throws {
     let workshop = try Workshop()
     let demo = Demo()
     try workshop.mint(demo.request())
@@ -156,7 +157,7 @@ import Testing
     for (name, bytes) in first { #expect(second[name] != bytes, "\(name)") }
   }
 
-  @Test func aNameTooLongForACommonNameIsNone() throws {
+  @Test(.requires(.openSSL)) func aNameTooLongForACommonNameIsNone() throws {
     let long = Array(repeating: String(repeating: "a", count: 60), count: 3).joined(separator: ".")
     let workshop = try Workshop()
     let result = try workshop.mint(Demo(names: [long]).request())
@@ -167,7 +168,7 @@ import Testing
       try workshop.verifies("node01/node01.crt", under: "authorities/clients.crt", "-verify_hostname", long))
   }
 
-  @Test func timesThatNoCertificateCanSayAreTheLastOnes() throws {
+  @Test(.requires(.openSSL)) func timesThatNoCertificateCanSayAreTheLastOnes() throws {
     let workshop = try Workshop()
     let result = try workshop.mint(Demo(days: .max, leafDays: .max).request())
     #expect(result.report.diagnostics.isEmpty)
@@ -176,7 +177,7 @@ import Testing
     #expect(try workshop.verifies("node01/node01.crt", under: "authorities/clients.crt"))
   }
 
-  @Test func theReleaseKeySignsAndItsPublicHalfVerifies() throws {
+  @Test(.requires(.openSSL)) func theReleaseKeySignsAndItsPublicHalfVerifies() throws {
     let workshop = try Workshop()
     try workshop.mint(Demo().request())
     let line = try workshop.bytes("keys/release.pub")
@@ -196,7 +197,7 @@ import Testing
     }
   }
 
-  @Test func sshReadsTheHostKey() throws {
+  @Test(.requires(.openSSH)) func sshReadsTheHostKey() throws {
     let workshop = try Workshop()
     try workshop.mint(Demo().request())
     let program = try #require(HostProgram.find("ssh-keygen"), "install openssh-client")

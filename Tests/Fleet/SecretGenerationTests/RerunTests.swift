@@ -1,3 +1,4 @@
+import Requirements
 import SecretGeneration
 import Diagnostics
 import FleetModel
@@ -32,7 +33,7 @@ import Testing
 
   /// Whichever files an interrupted run had written, in its order, the next one ends with the same
   /// set, and keeps every byte of the former.
-  @Test func everyInterruptedRunIsGoneOnWith() throws {
+  @Test(.requires(.openSSL)) func everyInterruptedRunIsGoneOnWith() throws {
     let whole = try Workshop()
     let request = try Demo().request()
     let made = try #require(try whole.mint(request).value)
@@ -52,7 +53,7 @@ import Testing
     }
   }
 
-  @Test func anAuthoritysCertificateIsMadeAgainFromItsKey() throws {
+  @Test(.requires(.openSSL)) func anAuthoritysCertificateIsMadeAgainFromItsKey() throws {
     let workshop = try Workshop()
     let request = try Demo().request()
     try workshop.mint(request)
@@ -65,7 +66,7 @@ import Testing
     #expect(try workshop.verifies("node01/node01-route.crt", under: "authorities/routes.crt"))
   }
 
-  @Test func newNodesGetTheirsAndOldOnesKeepTheirs() throws {
+  @Test(.requires(.openSSL)) func newNodesGetTheirsAndOldOnesKeepTheirs() throws {
     let workshop = try Workshop()
     var request = try Demo().request()
     try workshop.mint(request)

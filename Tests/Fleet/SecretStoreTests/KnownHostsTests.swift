@@ -1,5 +1,6 @@
 import FleetModel
 import Host
+import Requirements
 import SecretStore
 import Testing
 
@@ -7,7 +8,7 @@ import Testing
   private let key =
     "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIKgM/EXbMhvkfF/zEZMfp20FBkfWQfyNdIAqi4vXXOGp node01\n"
 
-  @Test func sshKeygenFindsEachName() throws {
+  @Test(.requires(.openSSH)) func sshKeygenFindsEachName() throws {
     let program = try #require(HostProgram.find("ssh-keygen"), "install openssh-client")
     let path = try HostFile.makeTemporaryDirectory(prefix: "known-hosts")
     defer { try? HostFile.removeTree(path) }

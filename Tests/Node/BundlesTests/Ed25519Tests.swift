@@ -1,10 +1,11 @@
 import Host
 import Bundles
+import Requirements
 import Testing
 
 @Suite struct Ed25519Tests {
   /// What OpenSSL signs holds; one bit less and it does not.
-  @Test func signaturesOfOpenSSLHold() throws {
+  @Test(.requires(.openSSL)) func signaturesOfOpenSSLHold() throws {
     let folder = try HostFile.makeTemporaryDirectory(prefix: "imagegen-ed25519")
     defer { try? HostFile.removeTree(folder) }
     let key = folder + "/key"

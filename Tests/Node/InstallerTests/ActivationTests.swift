@@ -1,12 +1,13 @@
 import Bundles
 import Host
 import InstallerCalls
+import Requirements
 import Testing
 
 @testable import Installer
 
 /// Services that crash, wait for other nodes or were never started: what the installer makes of them and says.
-@Suite struct ActivationTests {
+@Suite(.requires(.openSSL)) struct ActivationTests {
   /// systemd as far as the installer asks it.
   final class Manager {
     /// What becomes of a unit that is started.

@@ -1,9 +1,10 @@
 import Host
+import Requirements
 import Testing
 
 /// What a hostile bundle may do: nothing. Every attack is refused with the status of its class, and no byte of the
 /// node is another one afterwards.
-@Suite struct AttackTests {
+@Suite(.requires(.openSSL, .zstd)) struct AttackTests {
   @Test func everyAttackIsRefused() throws {
     try Demo.with { demo in
       // The installer's folders are there already, and a floor.

@@ -1,10 +1,11 @@
 import Bundles
 import Host
+import Requirements
 import Testing
 
 /// The node's next boot with a release's units among its own, held against the installed systemd: a circle is refused
 /// where that manager would leave a unit out, and nowhere else.
-@Suite struct BootOrderTests {
+@Suite(.requires(.openSSL, .systemd)) struct BootOrderTests {
   /// The release's unit, and another that the node has already.
   static let cases: [(unit: String, other: String, isCircle: Bool)] = [
     ("[Unit]\nAfter=network.target\n[Install]\nWantedBy=multi-user.target\n", "", false),

@@ -1,12 +1,13 @@
 import BundleReading
 import Bundles
 import Host
+import Requirements
 import Testing
 
 @testable import Installer
 
 /// Certificates that OpenSSL makes, held against what the node's peers ask for.
-@Suite struct CertificateRuleTests {
+@Suite(.requires(.openSSL)) struct CertificateRuleTests {
   private static let good =
     "subjectAltName=DNS:magnus.example,IP:10.0.0.1,IP:fd00::1\nextendedKeyUsage=serverAuth"
 

@@ -1,8 +1,9 @@
 import Host
+import Requirements
 import Testing
 
 /// The file that extends AppArmor's profiles to releases. Tests/VM/apparmor shows what a kernel makes of it.
-@Suite struct ConfinementTests {
+@Suite(.requires(.openSSL)) struct ConfinementTests {
   private func install(_ bundle: String, _ demo: Demo) throws {
     let outcome = demo.run("install", bundle, "--secrets", demo.secrets, "--no-start")
     try #require(outcome.status == 0, "\(outcome.errors)")

@@ -1,9 +1,10 @@
 import Bundles
 import Host
+import Requirements
 import Testing
 
 /// What the installer says by itself about data that a release would skip or leave behind.
-struct DataWarningTests {
+@Suite(.requires(.openSSL)) struct DataWarningTests {
   @Test func `a restore refuses files that nothing accounts for`() throws {
     try Demo.with { demo in
       var draft = Demo.draft(1)

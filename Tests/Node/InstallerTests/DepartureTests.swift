@@ -1,11 +1,12 @@
 import Bundles
 import Host
+import Requirements
 import Testing
 
 @testable import Installer
 
 /// `remove` and `eject`, and the files that return to a host.
-@Suite struct DepartureTests {
+@Suite(.requires(.openSSL)) struct DepartureTests {
   private static let own = "opt/demo/demo.env"
 
   /// The demo with a made file, a login and a step of the first boot.

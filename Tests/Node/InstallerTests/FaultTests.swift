@@ -2,12 +2,13 @@ import Bundles
 import Digests
 import Glibc
 import Host
+import Requirements
 import Testing
 
 /// A run is cut off before each of its calls, each call fails in every way, and power goes at every moment: the node
 /// has the release from before or the one that was to come, whole. `$IMAGEGEN_FAULTS=all` asks for all of it, which
 /// the jobs `install-*` of the soak suite do; otherwise it is a sample.
-@Suite(.serialized) struct FaultTests {
+@Suite(.requires(.openSSL), .serialized) struct FaultTests {
   static let isFull = unsafe getenv("IMAGEGEN_FAULTS").map { unsafe String(cString: $0) } == "all"
   /// EIO, ENOSPC, EDQUOT, EROFS, EACCES, EPERM, ENOMEM, EMFILE, EINTR, EAGAIN, EEXIST, ELOOP, EXDEV, ETXTBSY, ENOSYS.
   static let errnos: [Int32] = [5, 28, 122, 30, 13, 1, 12, 24, 4, 11, 17, 40, 18, 26, 38]

@@ -1,5 +1,6 @@
 import Host
 import InstallerCalls
+import Requirements
 import Testing
 
 @testable import Installer
@@ -64,7 +65,8 @@ import Testing
     #expect(pairs.filter { $0.hasSuffix(" n2") && !$0.contains(":") } == ["10.0.0.2 n2"])
   }
 
-  @Test func `lines that are added later stay, and only the release's names are attested`() throws {
+  @Test(.requires(.openSSL))
+  func `lines that are added later stay, and only the release's names are attested`() throws {
     try Demo.with { demo in
       try write(Self.own, demo)
       try #require(try install(1, Self.names, demo).status == 0)
@@ -87,7 +89,8 @@ import Testing
     }
   }
 
-  @Test func `another address for a name of the release is refused, unless it may become a comment`() throws {
+  @Test(.requires(.openSSL))
+  func `another address for a name of the release is refused, unless it may become a comment`() throws {
     try Demo.with { demo in
       try write("10.5.5.5 n2\n", demo)
       let refused = try install(1, Self.names, demo)
@@ -99,7 +102,7 @@ import Testing
     }
   }
 
-  @Test
+  @Test(.requires(.openSSL))
   func `the link of an earlier installer is in order, and the next release brings the host's lines back`()
     throws
   {
@@ -115,7 +118,8 @@ import Testing
     }
   }
 
-  @Test func `after a kill and a recovery the names are those of the active release`() throws {
+  @Test(.requires(.openSSL))
+  func `after a kill and a recovery the names are those of the active release`() throws {
     let prepare = { (demo: Demo) throws in
       try write(Self.own, demo)
       try #require(try install(1, Self.names, demo).status == 0)

@@ -3,13 +3,14 @@ import Digests
 import Host
 import Encodings
 import InstallerCalls
+import Requirements
 import Testing
 
 @testable import Installer
 
 /// What the installer does when nothing goes wrong, and when the node is not fit.
 @Suite struct InstallTests {
-  @Test func aReleaseIsInstalledUpgradedAndTakenBack() throws {
+  @Test(.requires(.openSSL)) func aReleaseIsInstalledUpgradedAndTakenBack() throws {
     try Demo.with { demo in
       let releases = try demo.releases()
       #expect(demo.run("verify", releases[0]).status == 0)
@@ -50,7 +51,7 @@ import Testing
     }
   }
 
-  @Test func foldersThatServicesWriteToAreMadeBeforeTheyStart() throws {
+  @Test(.requires(.openSSL)) func foldersThatServicesWriteToAreMadeBeforeTheyStart() throws {
     try Demo.with { demo in
       var draft = Demo.draft(1)
       draft.add("etc/tmpfiles.d/demo.conf", "d /opt/demo/state 0750 root root -\n")
@@ -66,7 +67,7 @@ import Testing
     }
   }
 
-  @Test func aReleaseThatLivesForAMomentIsTakenBack() throws {
+  @Test(.requires(.openSSL)) func aReleaseThatLivesForAMomentIsTakenBack() throws {
     try Demo.with { demo in
       let releases = try demo.releases()
       #expect(demo.run("install", releases[0], "--secrets", demo.secrets).status == 0)
@@ -83,7 +84,7 @@ import Testing
     }
   }
 
-  @Test func oneInstallerIsAtWork() throws {
+  @Test(.requires(.openSSL)) func oneInstallerIsAtWork() throws {
     try Demo.with { demo in
       let release = try demo.releases()[0]
       let calls = LabCalls()
@@ -94,7 +95,7 @@ import Testing
     }
   }
 
-  @Test func whatOnlyLooksWritesNothing() throws {
+  @Test(.requires(.openSSL)) func whatOnlyLooksWritesNothing() throws {
     try Demo.with { demo in
       let release = try demo.releases()[0]
       try nothingIsWritten(demo) {
@@ -104,7 +105,7 @@ import Testing
     }
   }
 
-  @Test func aReleaseThatDoesNotLiveIsTakenBack() throws {
+  @Test(.requires(.openSSL)) func aReleaseThatDoesNotLiveIsTakenBack() throws {
     try Demo.with { demo in
       let releases = try demo.releases()
       #expect(demo.run("install", releases[0], "--secrets", demo.secrets).status == 0)
@@ -127,7 +128,7 @@ import Testing
     }
   }
 
-  @Test func handEditsAreFound() throws {
+  @Test(.requires(.openSSL)) func handEditsAreFound() throws {
     try Demo.with { demo in
       let releases = try demo.releases()
       #expect(demo.run("install", releases[0], "--secrets", demo.secrets, "--no-start").status == 0)
@@ -197,7 +198,7 @@ import Testing
     ("ND043", 29, { demo, _ in try HostFile.removeTree(demo.secrets + "/opt/demo/secrets/key") }),
   ]
 
-  @Test(arguments: unfit.indices)
+  @Test(.requires(.openSSL), arguments: unfit.indices)
   func aNodeThatIsNotFitIsToldWhy(index: Int) throws {
     let (rule, status, spoil) = Self.unfit[index]
     try Demo.with { demo in
@@ -213,7 +214,8 @@ import Testing
   }
 
   /// A loss of power may keep a file's name and lose what is in it.
-  @Test(arguments: ["", "{"]) func aReleaseThatIsOnlyNamesIsUndone(manifest: String) throws {
+  @Test(.requires(.openSSL), arguments: ["", "{"])
+  func aReleaseThatIsOnlyNamesIsUndone(manifest: String) throws {
     try Demo.with { demo in
       let releases = try demo.releases()
       #expect(demo.run("install", releases[0], "--secrets", demo.secrets, "--no-start").status == 0)
@@ -235,7 +237,7 @@ import Testing
   }
 
   /// A real program and the real C library: fit as they are, and not where the program wants what nobody has.
-  @Test func versionsOfSymbolsAreThere() throws {
+  @Test(.requires(.openSSL)) func versionsOfSymbolsAreThere() throws {
     try Demo.with { demo in
       for path in ["lib64/ld-linux-x86-64.so.2", "lib/x86_64-linux-gnu/libc.so.6"] {
         try HostFile.makeDirectories(demo.root + "/" + Places.parent(path), mode: 0o755)
@@ -258,7 +260,7 @@ import Testing
     }
   }
 
-  @Test func certificatesAreOfTheirTime() throws {
+  @Test(.requires(.openSSL)) func certificatesAreOfTheirTime() throws {
     try Demo.with { demo in
       var draft = Demo.draft(1)
       draft.manifest.secrets.append(
@@ -311,7 +313,7 @@ import Testing
     #expect(!said.isEmpty)
   }
 
-  @Test func linesOfALogAreJSON() throws {
+  @Test(.requires(.openSSL)) func linesOfALogAreJSON() throws {
     try Demo.with { demo in
       let outcome = demo.run("verify", demo.folder + "/no\u{1B}ne", "--json")
       #expect(outcome.status == 10)

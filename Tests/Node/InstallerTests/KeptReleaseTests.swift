@@ -2,6 +2,7 @@ import Bundles
 import Digests
 import Encodings
 import Host
+import Requirements
 import Testing
 
 /// The releases that a node keeps, and the way back to them.
@@ -29,7 +30,7 @@ import Testing
     try [answer("status", demo)["sequence"]?.number ?? 0] + kept(demo).map(\.sequence)
   }
 
-  @Test func `a node returns to any of three releases, and keeps its floor`() throws {
+  @Test(.requires(.openSSL)) func `a node returns to any of three releases, and keeps its floor`() throws {
     try Demo.with { demo in
       try install(1...5, demo)
       #expect(try sequences(demo) == [5, 4, 3, 2])
@@ -49,7 +50,7 @@ import Testing
     }
   }
 
-  @Test(arguments: [[], ["--for-good"], ["--to", "0.2.0"]])
+  @Test(.requires(.openSSL), arguments: [[], ["--for-good"], ["--to", "0.2.0"]])
   func `a rollback after new secrets goes back a release, and keeps them`(options: [String]) throws {
     try Demo.with { demo in
       try install(1...3, demo)
@@ -63,7 +64,8 @@ import Testing
     }
   }
 
-  @Test func `a one-way task bars the way back, also once the profile has dropped it`() throws {
+  @Test(.requires(.openSSL))
+  func `a one-way task bars the way back, also once the profile has dropped it`() throws {
     try Demo.with { demo in
       for version in 1...4 {
         var draft = Demo.draft(version)
@@ -84,7 +86,8 @@ import Testing
     }
   }
 
-  @Test func `a removed key returns only with a waiver, or when its removal is not confirmed`() throws {
+  @Test(.requires(.openSSL))
+  func `a removed key returns only with a waiver, or when its removal is not confirmed`() throws {
     try Demo.with { demo in
       var first = Demo.draft(1)
       first.manifest.host.logins = [.init(user: "demo", key: "AAAA", label: "laptop")]
@@ -99,7 +102,7 @@ import Testing
     }
   }
 
-  @Test func `what is not confirmed costs no kept release`() throws {
+  @Test(.requires(.openSSL)) func `what is not confirmed costs no kept release`() throws {
     try Demo.with { demo in
       try install(1...4, demo)
       try install(5...5, demo, "--confirm-within", "60")
@@ -110,7 +113,7 @@ import Testing
     }
   }
 
-  @Test func `a node does not return to a release that is damaged or revoked`() throws {
+  @Test(.requires(.openSSL)) func `a node does not return to a release that is damaged or revoked`() throws {
     try Demo.with { demo in
       try install(1...3, demo)
       try HostFile.removeTree("\(demo.root)/var/lib/imagegen/releases/\(demo.digests[0])/files/opt/demo/bin")

@@ -1,8 +1,9 @@
 import Host
 import InstallerCalls
+import Requirements
 import Testing
 
-@Suite struct KernelChangeTests {
+@Suite(.requires(.openSSL)) struct KernelChangeTests {
   private func load(answer: Int32, _ words: [String]? = nil) throws -> (
     status: Int32, errors: String, line: String?
   ) {

@@ -1,6 +1,7 @@
 import Bundles
 import Host
 import InstallerCalls
+import Requirements
 import Testing
 
 @testable import Installer
@@ -16,11 +17,13 @@ import Testing
     return try demo.write(draft.bytes(demo.signer), "release\(version)")
   }
 
-  @Test(arguments: [
-    ("etc/sysctl.d/99-local.conf", "net.core.somaxconn = 512"),
-    ("etc/sysctl.d/zzz.conf", "-net/core/somaxconn=512"),
-    ("usr/lib/sysctl.d/zz-vendor.conf", "; tuned\n  net.core.somaxconn\t= 512"),
-  ])
+  @Test(
+    .requires(.openSSL),
+    arguments: [
+      ("etc/sysctl.d/99-local.conf", "net.core.somaxconn = 512"),
+      ("etc/sysctl.d/zzz.conf", "-net/core/somaxconn=512"),
+      ("usr/lib/sysctl.d/zz-vendor.conf", "; tuned\n  net.core.somaxconn\t= 512"),
+    ])
   func `the settings come after every file that has them, and leave with the release`(
     path: String, text: String
   ) throws {

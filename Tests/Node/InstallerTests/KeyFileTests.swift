@@ -2,11 +2,12 @@ import BundleReading
 import Bundles
 import Host
 import InstallerCalls
+import Requirements
 import SecretGeneration
 import Testing
 
 /// The files of keys.d as people and other systems write them.
-struct KeyFileTests {
+@Suite(.requires(.openSSL)) struct KeyFileTests {
   private static let other = "0123456789abcdef"
 
   /// Ways to write a file of one line.

@@ -1,9 +1,10 @@
 import Bundles
 import Host
+import Requirements
 import Testing
 
 /// Files that the node makes from recipes, whatever happens to the run that makes or removes them.
-@Suite struct MadeFileTests {
+@Suite(.requires(.openSSL)) struct MadeFileTests {
   private static let secret = "c2VjcmV0 of the demo"
 
   /// Both releases make `db.conf`, and each one a file of its own.

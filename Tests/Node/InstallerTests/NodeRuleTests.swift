@@ -2,6 +2,7 @@ import BundleReading
 import Bundles
 import Host
 import InstallerCalls
+import Requirements
 import Testing
 
 @testable import Installer
@@ -49,7 +50,7 @@ import Repository
     (nil, { _, calls, draft in try vote(calls, true, &draft) }),
   ]
 
-  @Test(arguments: running.indices) func aRunningNodeIsAsked(index: Int) throws {
+  @Test(.requires(.openSSL), arguments: running.indices) func aRunningNodeIsAsked(index: Int) throws {
     let (rule, spoil) = Self.running[index]
     try Demo.with { demo in
       let files: [(String, String)] = [
@@ -80,7 +81,7 @@ import Repository
   }
 
   /// A voter that restarts is down for a moment: the others must have a majority without it.
-  @Test(arguments: [(3, true, 28), (3, false, 0), (2, true, 0)])
+  @Test(.requires(.openSSL), arguments: [(3, true, 28), (3, false, 0), (2, true, 0)])
   func `a running member is not counted for the time of its restart`(
     size: Int, isRunning: Bool, status: Int32
   ) throws {
@@ -143,7 +144,9 @@ import Repository
 
   // MARK: Programs
 
-  @Test(arguments: [(1, true), (3, true), (4, false), (8, false), (15, false)] as [(UInt8, Bool)])
+  @Test(
+    .requires(.openSSL),
+    arguments: [(1, true), (3, true), (4, false), (8, false), (15, false)] as [(UInt8, Bool)])
   func programsSayWhichProcessorTheyNeed(levels: UInt8, isFit: Bool) throws {
     try Demo.with { demo in
       var draft = Demo.draft(1)

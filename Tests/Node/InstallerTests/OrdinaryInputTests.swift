@@ -1,10 +1,11 @@
 import Bundles
 import Host
 import InstallerCalls
+import Requirements
 import Testing
 
 /// The ordinary things that the checks of a node must accept. Tests/Node/Loader has those of libraries.
-struct OrdinaryInputTests {
+@Suite(.requires(.openSSL)) struct OrdinaryInputTests {
   private typealias Change = (Demo, inout BundleDraft) throws -> Void
 
   @Test(arguments: [

@@ -2,12 +2,13 @@ import Bundles
 import Digests
 import Encodings
 import Host
+import Requirements
 import Testing
 
 @testable import Installer
 
 /// Bundles without the blobs that the node has.
-@Suite struct PartialBundleTests {
+@Suite(.requires(.openSSL)) struct PartialBundleTests {
   /// In both of the demo's releases.
   private static let shared = "opt/demo/data/3"
 

@@ -1,9 +1,10 @@
 import Bundles
+import Requirements
 import Testing
 
 /// `deploy` relays the help of a refusal where the rule's remedy allows it.
 struct RemedyTests {
-  @Test(arguments: InstallTests.unfit.indices)
+  @Test(.requires(.openSSL), arguments: InstallTests.unfit.indices)
   func `help that is relayed names no option of the installer`(index: Int) throws {
     let (code, _, spoil) = InstallTests.unfit[index]
     let rule = try #require(NodeRule(rawValue: code))

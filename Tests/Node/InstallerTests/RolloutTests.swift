@@ -2,6 +2,7 @@ import Bundles
 import Encodings
 import Host
 import InstallerCalls
+import Requirements
 import Testing
 
 @testable import Installer
@@ -70,7 +71,7 @@ import Testing
     (try? JSONReader.parse(Array(demo.run("status", "--json", calls: calls).output.utf8.dropLast()))) ?? .null
   }
 
-  @Test func `only services whose files changed restart, forwards and back`() throws {
+  @Test(.requires(.openSSL)) func `only services whose files changed restart, forwards and back`() throws {
     try with { demo, manager, releases in
       let plan = demo.run("plan", releases[1], "--json")
       #expect(plan.output.contains("\"restart\":[\"demo.service\"]"), "\(plan.output)")
@@ -85,7 +86,8 @@ import Testing
     }
   }
 
-  @Test func `a staged release is installed without its secrets, and nothing else changes before`() throws {
+  @Test(.requires(.openSSL))
+  func `a staged release is installed without its secrets, and nothing else changes before`() throws {
     try with { demo, manager, releases in
       let calls = manager.calls()
       let staged = demo.run("stage", releases[1], "--json", calls: calls)
@@ -106,7 +108,8 @@ import Testing
     }
   }
 
-  @Test func `rollback for good does not go forward again, however often it is run`() throws {
+  @Test(.requires(.openSSL))
+  func `rollback for good does not go forward again, however often it is run`() throws {
     try with { demo, manager, releases in
       #expect(demo.run("install", releases[1], calls: manager.calls()).status == 0)
       // Without its peers no service is ready.
@@ -124,7 +127,7 @@ import Testing
     }
   }
 
-  @Test func `a release that is confirmed stays, and others wait until then`() throws {
+  @Test(.requires(.openSSL)) func `a release that is confirmed stays, and others wait until then`() throws {
     try with { demo, manager, releases in
       let calls = manager.calls()
       let installed = demo.run("install", releases[1], "--confirm-within", "1m", calls: calls)
@@ -151,7 +154,7 @@ import Testing
     }
   }
 
-  @Test func `rollback --if-unconfirmed never leaves a confirmed release`() throws {
+  @Test(.requires(.openSSL)) func `rollback --if-unconfirmed never leaves a confirmed release`() throws {
     try with { demo, manager, releases in
       for (options, version) in [(["--confirm-within", "1m"], "0.1.0"), ([], "0.2.0")] {
         #expect(demo.run(["install", releases[1]] + options, calls: manager.calls()).status == 0)
@@ -163,7 +166,7 @@ import Testing
     }
   }
 
-  @Test func `a release that nobody confirms goes, after a reboot as well`() throws {
+  @Test(.requires(.openSSL)) func `a release that nobody confirms goes, after a reboot as well`() throws {
     try with { demo, manager, releases in
       let words = ["rollback", "--for-good", "--unless-confirmed"]
       for reboots in 0...2 {
@@ -191,7 +194,7 @@ import Testing
     }
   }
 
-  @Test func `a first release that nobody confirms leaves the node as it was`() throws {
+  @Test(.requires(.openSSL)) func `a first release that nobody confirms leaves the node as it was`() throws {
     try Demo.with { demo in
       try HostFile.write(Array("10.1.1.2 mine\n".utf8), to: demo.root + "/etc/hosts", mode: 0o644)
       var draft = Demo.draft(1)
@@ -209,7 +212,8 @@ import Testing
     }
   }
 
-  @Test func `without a program that a reboot keeps nothing can go back by itself`() throws {
+  @Test(.requires(.openSSL))
+  func `without a program that a reboot keeps nothing can go back by itself`() throws {
     try with { demo, manager, _ in
       try #require(try HostProgram.run(["rm", demo.root + "/usr/local/bin/imagegen-install"]).status == 0)
       let release = try demo.releases()[1]
@@ -220,7 +224,7 @@ import Testing
     }
   }
 
-  @Test(arguments: [true, false])
+  @Test(.requires(.openSSL), arguments: [true, false])
   func `new secrets restart who reads them, and stay for later releases`(hasHardLinks: Bool) throws {
     try with { demo, manager, releases in
       #expect(demo.run("install", releases[1], calls: manager.calls()).status == 0)
@@ -259,7 +263,7 @@ import Testing
     return String(decoding: try HostFile.read(path, limit: 100), as: UTF8.self)
   }
 
-  @Test func `a node belongs to one run at a time`() throws {
+  @Test(.requires(.openSSL)) func `a node belongs to one run at a time`() throws {
     try with { demo, manager, releases in
       #expect(demo.run("hold", "alice/1", "--for", "15m").status == 0)
       let other = demo.run("hold", "bob/1", "--for", "15m")
@@ -280,7 +284,7 @@ import Testing
     }
   }
 
-  @Test func `health waits for all services, and for a while without a break`() throws {
+  @Test(.requires(.openSSL)) func `health waits for all services, and for a while without a break`() throws {
     try with { demo, manager, _ in
       // Only of the running system can be said how its services are.
       #expect(demo.run("health", calls: manager.calls()).status == 3)
@@ -314,7 +318,7 @@ import Testing
     try Demo.with { demo in #expect(demo.run("health").status == 3) }
   }
 
-  @Test func `a node is checked with the beginning of a bundle`() throws {
+  @Test(.requires(.openSSL)) func `a node is checked with the beginning of a bundle`() throws {
     try with { demo, _, releases in
       let bytes = try HostFile.read(releases[1], limit: 1 << 24)
       let size = try #require(UstarHeader.size(Array(bytes[1024..<1536])))
@@ -340,7 +344,7 @@ import Testing
     }
   }
 
-  @Test func `status tells what a rollout has to know`() throws {
+  @Test(.requires(.openSSL)) func `status tells what a rollout has to know`() throws {
     try with { demo, manager, releases in
       let calls = manager.calls()
       calls.running = demo.root

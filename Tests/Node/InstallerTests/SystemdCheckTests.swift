@@ -1,10 +1,11 @@
 import Bundles
 import Host
 import InstallerCalls
+import Requirements
 import Testing
 
 /// The version of systemd that a manifest asks for.
-struct SystemdCheckTests {
+@Suite(.requires(.openSSL)) struct SystemdCheckTests {
   private func check(_ demo: Demo, builder: String, calls: LabCalls = LabCalls()) throws -> Demo.Outcome {
     var draft = Demo.draft(1)
     draft.manifest.toolVersion = builder

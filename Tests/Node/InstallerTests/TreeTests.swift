@@ -1,12 +1,13 @@
 import Bundles
 import Digests
 import Host
+import Requirements
 import Testing
 
 @testable import Installer
 
 /// Releases with a directory of many files.
-@Suite struct TreeTests {
+@Suite(.requires(.openSSL)) struct TreeTests {
   private static let data = "opt/demo/data"
 
   private func bundle(_ demo: Demo, _ draft: BundleDraft) throws -> String {

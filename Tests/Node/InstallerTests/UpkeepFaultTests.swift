@@ -1,11 +1,12 @@
 import Host
 import InstallerCalls
+import Requirements
 import Testing
 
 @testable import Installer
 
 /// The verbs that bring no release, killed before each of their calls.
-@Suite struct UpkeepFaultTests {
+@Suite(.requires(.openSSL)) struct UpkeepFaultTests {
   /// A node that runs release 1, and has apt.
   private func withNode(_ body: (Demo, _ calls: () -> LabCalls, ActivationTests.Manager) throws -> Void)
     throws

@@ -1,5 +1,6 @@
 import Building
 import Host
+import Requirements
 import Testing
 
 /// `flake/services`, as somebody sees it who reviews a commit of the flake.
@@ -13,6 +14,7 @@ import Testing
   }
 
   @Test(
+    .requires(.nix),
     arguments: [
       ("description: IAM", "description: Our", "services/iam.nix"),
       ("--config", "--settings", "services/iam.nix"),
@@ -75,7 +77,7 @@ import Testing
     }
   }
 
-  @Test func `only what differs on a node has its suffix`() async throws {
+  @Test(.requires(.nix)) func `only what differs on a node has its suffix`() async throws {
     try await Workshop.with("plasmacloud") { place in
       try place.edit(
         "nodes/node01.yaml", "mode: ",

@@ -7,10 +7,11 @@ import Digests
 import FleetModel
 import Host
 import Encodings
+import Requirements
 import Testing
 
 @Suite struct BundleEmissionTests {
-  @Test func twoOtherReadersSeeWhatWasWritten() throws {
+  @Test(.requires(.bsdtar)) func twoOtherReadersSeeWhatWasWritten() throws {
     let fixture = try Fixture()
     let (path, bytes, _) = try fixture.bundle()
     #expect(path == "bundle/magnus-0.1.0.tar")
@@ -153,7 +154,7 @@ import Testing
   }
 
   /// OpenSSL signs and checks: the message and the file are what it understands.
-  @Test func signaturesAreChecked() throws {
+  @Test(.requires(.openSSL)) func signaturesAreChecked() throws {
     let folder = try HostFile.makeTemporaryDirectory(prefix: "imagegen-sign")
     let key = "\(folder)/release.key"
     #expect(try HostProgram.run(["openssl", "genpkey", "-algorithm", "ed25519", "-out", key]).status == 0)

@@ -3,6 +3,7 @@ import DiskPlanning
 import Encodings
 import FleetModel
 import Host
+import Requirements
 import SeededRandom
 import Testing
 
@@ -114,7 +115,8 @@ import Testing
     return (uses, erased)
   }
 
-  @Test func `no device is used twice, and Debian's script agrees with disko's file`() throws {
+  @Test(.requires(.nix))
+  func `no device is used twice, and Debian's script agrees with disko's file`() throws {
     let seed: UInt64 = SeededGenerator.seed
     var random = SeededGenerator(seed: seed)
     var (accepted, files): ([(layout: String, script: String)], [UInt8]) = ([], [])

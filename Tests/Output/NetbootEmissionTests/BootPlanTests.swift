@@ -4,6 +4,7 @@ import FleetModel
 import Host
 import Encodings
 import NetbootEmission
+import Requirements
 import Testing
 
 @Suite struct BootPlanTests {
@@ -110,7 +111,8 @@ import Testing
     #expect(plan.machines[0].state == .installed)
   }
 
-  @Test(arguments: DHCPMode.allCases) func dnsmasqTakesItsConfiguration(dhcp: DHCPMode) throws {
+  @Test(.requires(.dnsmasq), arguments: DHCPMode.allCases)
+  func dnsmasqTakesItsConfiguration(dhcp: DHCPMode) throws {
     let folder = try HostFile.makeTemporaryDirectory(prefix: "dnsmasq")
     defer { try? HostFile.removeTree(folder) }
     var plan = try Self.plan()
@@ -125,14 +127,15 @@ import Testing
         String(place[..<(place.lastIndex(of: "/") ?? place.startIndex)]), mode: 0o755)
       try HostFile.write(Array(text.utf8), to: place, mode: 0o644)
     }
-    let result = try HostProgram.run(["dnsmasq", "--test", "-C", folder + "/current/dhcp/dnsmasq.conf"])
+    let dnsmasq = try #require(SystemProgram.find("dnsmasq"))
+    let result = try HostProgram.run([dnsmasq, "--test", "-C", folder + "/current/dhcp/dnsmasq.conf"])
     #expect(result.status == 0, "\(String(decoding: result.errors, as: UTF8.self))")
     #expect(
       try HostFile.read(folder + "/current/dhcp/hosts.d/plasmacloud-node01", limit: 1000)
         == Array("52:54:00:00:01:01,192.168.100.11,node01\n".utf8))
   }
 
-  @Test func grubTakesItsScripts() throws {
+  @Test(.requires(.grub)) func grubTakesItsScripts() throws {
     let folder = try HostFile.makeTemporaryDirectory(prefix: "grub")
     defer { try? HostFile.removeTree(folder) }
     for state in [BootState.discover, .armed, .installed] {

@@ -3,6 +3,7 @@ import Diagnostics
 import FleetModel
 import Host
 import NetbootEmission
+import Requirements
 import Testing
 
 /// The programs of the built-in image, run by busybox's shell, which is what runs them there.
@@ -16,7 +17,7 @@ import Testing
   static let nonce = "0123456789abcdef0123456789abcdef"
   private static let other = "fedcba9876543210fedcba9876543210"
 
-  @Test func aMachineThatFitsIsFoundFit() throws {
+  @Test(.requires(.busybox)) func aMachineThatFitsIsFoundFit() throws {
     let place = try GuestPlace(node: Self.node())
     #expect(try place.look().output == "")
     #expect(try place.run("cat $IMAGEGEN_RUN/disks").output == "vda node01 4194304\n")
@@ -32,12 +33,12 @@ import Testing
     #expect(keys?.content == .file(Array("one\ntwo\n".utf8)))
   }
 
-  @Test func `a profile that names no memory demands none`() throws {
+  @Test(.requires(.busybox)) func `a profile that names no memory demands none`() throws {
     let looked = try GuestPlace(node: Self.node()).look(memory: 1 << 30)
     #expect(looked.status == 0 && looked.output == "")
   }
 
-  @Test func whatDoesNotFitIsSaid() throws {
+  @Test(.requires(.busybox)) func whatDoesNotFitIsSaid() throws {
     var node = try Self.node(diskBytes: 8 << 20)
     node.machine.memory = Sourced(
       node.machine.memory.value, .profile(Span(source: SourceID(index: 0), start: 0, end: 1)))
@@ -56,7 +57,7 @@ import Testing
     }
   }
 
-  @Test func aDiskIsGivenOncePerNonce() throws {
+  @Test(.requires(.busybox)) func aDiskIsGivenOncePerNonce() throws {
     let place = try GuestPlace(node: Self.node())
     #expect(try place.run("imagegen-claim").status == 4, "nothing is armed")
     try place.text("cmdline", "quiet imagegen.nonce=\(Self.nonce) panic=30\n")
@@ -77,9 +78,12 @@ import Testing
     #expect(try place.run("imagegen-claim").status == 6)
   }
 
-  @Test(arguments: [
-    "", "imagegen.nonce=", "imagegen.nonce=12", "imagegen.nonce=\(nonce.uppercased())", "imagegen.nonce=a/b",
-  ])
+  @Test(
+    .requires(.busybox),
+    arguments: [
+      "", "imagegen.nonce=", "imagegen.nonce=12", "imagegen.nonce=\(nonce.uppercased())",
+      "imagegen.nonce=a/b",
+    ])
   func whatIsNoNonceArmsNothing(cmdline: String) throws {
     let place = try GuestPlace(node: Self.node())
     _ = try place.look()
@@ -87,7 +91,8 @@ import Testing
     #expect(try place.run("imagegen-claim").status == 4)
   }
 
-  @Test func `a repeatable installation begins again until it is marked as installed`() throws {
+  @Test(.requires(.busybox))
+  func `a repeatable installation begins again until it is marked as installed`() throws {
     let place = try GuestPlace(node: Self.node())
     _ = try place.look()
     try place.text("cmdline", "imagegen.nonce=\(Self.nonce)\n")
@@ -103,18 +108,20 @@ import Testing
     }
   }
 
-  @Test(arguments: [
-    ("by-id/ata-INTEL_SSD_S1", "sda"), ("by-id/scsi-36b82", "sda"), ("by-id/wwn-0x6b83", "sdb"),
-    ("by-id/usb-Flash_S2-0:0", "sdb"),
-    ("by-id/nvme-eui.25", "nvme0n1"), ("by-id/nvme-SAMSUNG_N_2", "nvme0n2"),
-    ("by-path/pci-0000:18:00.0-nvme-1", "nvme0n1"),
-    ("by-path/pci-0000:03:00.0-scsi-0:2:1:0", "sdb"), ("by-id/scsi-36b8", ""), ("by-id/nvme-SAMSUNG_N", ""),
-    ("by-id/nvme-SAMSUNG_X_S1", ""), ("by-id/scsi-0QEMU_QEMU_HARDDISK_drive-scsi0", "sdc"),
-    ("by-path/pci-0000:06:00.0-sas-phy3-lun-0", "sdd"),
-    ("by-path/pci-0000:06:00.0-sas-exp0x50e-phy3-lun-0", "sde"),
-    ("by-path/pci-0000:06:00.0-sas-0x50f-lun-1", "sdf"), ("by-path/pci-0000:06:00.0-sas-phy4-lun-1", ""),
-    ("by-path/pci-0000:06:00.0-scsi-0:0:0:0", ""),
-  ])
+  @Test(
+    .requires(.busybox),
+    arguments: [
+      ("by-id/ata-INTEL_SSD_S1", "sda"), ("by-id/scsi-36b82", "sda"), ("by-id/wwn-0x6b83", "sdb"),
+      ("by-id/usb-Flash_S2-0:0", "sdb"),
+      ("by-id/nvme-eui.25", "nvme0n1"), ("by-id/nvme-SAMSUNG_N_2", "nvme0n2"),
+      ("by-path/pci-0000:18:00.0-nvme-1", "nvme0n1"),
+      ("by-path/pci-0000:03:00.0-scsi-0:2:1:0", "sdb"), ("by-id/scsi-36b8", ""), ("by-id/nvme-SAMSUNG_N", ""),
+      ("by-id/nvme-SAMSUNG_X_S1", ""), ("by-id/scsi-0QEMU_QEMU_HARDDISK_drive-scsi0", "sdc"),
+      ("by-path/pci-0000:06:00.0-sas-phy3-lun-0", "sdd"),
+      ("by-path/pci-0000:06:00.0-sas-exp0x50e-phy3-lun-0", "sde"),
+      ("by-path/pci-0000:06:00.0-sas-0x50f-lun-1", "sdf"), ("by-path/pci-0000:06:00.0-sas-phy4-lun-1", ""),
+      ("by-path/pci-0000:06:00.0-scsi-0:0:0:0", ""),
+    ])
   func `a path without a serial number finds its one disk, or none`(path: String, name: String) throws {
     let place = try GuestPlace(node: Self.node())
     try place.text("etc/imagegen/node", "disk main /dev/disk/\(path) - 4096\n")
@@ -138,7 +145,7 @@ import Testing
     #expect(try place.run("cat $IMAGEGEN_RUN/target").output.dropLast() == name)
   }
 
-  @Test(arguments: [("wwn-0x6b82", true), ("wwn-0x6b83", false), ("scsi-36b83", false)])
+  @Test(.requires(.busybox), arguments: [("wwn-0x6b82", true), ("wwn-0x6b83", false), ("scsi-36b83", false)])
   func `a serial number does not stand in for a missing world wide name`(link: String, fits: Bool) throws {
     let place = try GuestPlace(node: Self.node())
     try place.text("etc/imagegen/node", "disk main /dev/disk/by-id/\(link) PERC 512\n")

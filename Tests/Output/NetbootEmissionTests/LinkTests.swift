@@ -2,10 +2,11 @@ import Diagnostics
 import FleetModel
 import Host
 import NetbootEmission
+import Requirements
 import Testing
 
 /// The boot image's links. `Tests/VM/netboot-links` has bonds and VLANs, which not every host's kernel has.
-struct LinkTests {
+@Suite(.requires(.busybox)) struct LinkTests {
   private func link(_ name: String, _ kind: Link.Kind, _ addresses: [LinkAddress] = []) throws -> Link {
     Link(name: said(try #require(Name(name))), kind: kind, addresses: addresses, mtu: nil)
   }
@@ -45,7 +46,8 @@ struct LinkTests {
         """)
   }
 
-  @Test func `a rented server gets its addresses and routers, however often it tries`() throws {
+  @Test(.requires(.iproute, .namespaces))
+  func `a rented server gets its addresses and routers, however often it tries`() throws {
     var node = try Fixture().node
     node.links = [
       try link(

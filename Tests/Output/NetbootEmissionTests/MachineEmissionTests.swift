@@ -2,6 +2,7 @@ import Artifacts
 import Diagnostics
 import FleetModel
 import Host
+import Requirements
 import Testing
 
 @testable import NetbootEmission
@@ -23,7 +24,7 @@ import Testing
     String(decoding: result.output, as: UTF8.self).split(separator: "\n").map(String.init)
   }
 
-  @Test(arguments: DiskRequest.Firmware.allCases)
+  @Test(.requires(.shellcheck), arguments: DiskRequest.Firmware.allCases)
   func scriptsAreCleanShell(firmware: DiskRequest.Firmware) throws {
     let folder = try stage(Fixture(firmware: firmware))
     for name in ["launch", "create-disk"] {
@@ -59,6 +60,7 @@ import Testing
   }
 
   @Test(
+    .requires(.ovmf, .qemu, .qemuUtilities),
     arguments: DiskRequest.Firmware.allCases, ["/dev/disk/by-id/virtio-node01", "/dev/sda", "/dev/nvme0n1"])
   func QEMUTakesTheWords(firmware: DiskRequest.Firmware, device: String) throws {
     let folder = try stage(Fixture(firmware: firmware, device: device))
@@ -84,7 +86,9 @@ import Testing
     try HostFile.removeTree(folder)
   }
 
-  @Test(arguments: DiskRequest.Firmware.allCases, [VirtualMachine.BootProtocol.pxe, .http])
+  @Test(
+    .requires(.ovmf, .qemu, .qemuUtilities), arguments: DiskRequest.Firmware.allCases,
+    [VirtualMachine.BootProtocol.pxe, .http])
   func `QEMU takes the arguments of a boot from the network`(
     firmware: DiskRequest.Firmware, bootProtocol: VirtualMachine.BootProtocol
   ) throws {

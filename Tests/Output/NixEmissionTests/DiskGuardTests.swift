@@ -1,10 +1,11 @@
 import Host
 import Encodings
 import Repository
+import Requirements
 import Testing
 
 /// `nix/disk-guard.nix`: its script, with stand-ins for what disko and nixpkgs give it, run by a shell.
-@Suite struct DiskGuardTests {
+@Suite(.requires(.nix)) struct DiskGuardTests {
   private static let disks: String = """
     main = { device = "/dev/vda"; serial = "node01"; bytes = 1000; };
     second = { device = "/dev/vdb"; serial = null; bytes = 500; };

@@ -6,6 +6,7 @@ import Host
 import Encodings
 import NixEmission
 import Repository
+import Requirements
 import Testing
 
 @Suite struct FlakeTests {
@@ -39,7 +40,7 @@ import Testing
     return try #require(checked.value)
   }
 
-  @Test func `The on-node program is a package where there is one`() throws {
+  @Test(.requires(.nix)) func `The on-node program is a package where there is one`() throws {
     let fleet = fleet(of: [Fixture.node(1)])
     let nodes = nodes(1)
     let path = "flake/payloads/x86_64-linux/imagegen-install/imagegen-install"
@@ -90,7 +91,7 @@ import Testing
     }
   }
 
-  @Test func `Every Nix file of the flake parses`() throws {
+  @Test(.requires(.nix)) func `Every Nix file of the flake parses`() throws {
     let tool = try NixTool()
     let files = try files()
     try write(files, to: tool)
@@ -101,7 +102,7 @@ import Testing
     try tool.remove()
   }
 
-  @Test func `The lock is complete: nix reads it as it is, without network`() throws {
+  @Test(.requires(.nix)) func `The lock is complete: nix reads it as it is, without network`() throws {
     let tool = try NixTool()
     try write(files(), to: tool)
     let lock = tool.folder + "/flake/flake.lock"
@@ -123,7 +124,8 @@ import Testing
     try tool.remove()
   }
 
-  @Test func `The flake has a system for each node, the installer, packages of payloads, and builds of all`()
+  @Test(.requires(.nix))
+  func `The flake has a system for each node, the installer, packages of payloads, and builds of all`()
     throws
   {
     let tool = try NixTool()

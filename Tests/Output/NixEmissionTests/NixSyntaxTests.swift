@@ -2,6 +2,7 @@ import Diagnostics
 import FleetModel
 import Encodings
 import NixEmission
+import Requirements
 import SeededRandom
 import Testing
 
@@ -30,19 +31,19 @@ import Testing
     "<nixpkgs>",
   ]
 
-  @Test func `Strings come back from nix as they were`() throws {
+  @Test(.requires(.nix)) func `Strings come back from nix as they were`() throws {
     let json = try evaluate(.literals(hostile))
     #expect(json == compact(.strings(hostile)))
   }
 
-  @Test func `Attribute names come back from nix as they were`() throws {
+  @Test(.requires(.nix)) func `Attribute names come back from nix as they were`() throws {
     var set = NixSet()
     for name in hostile { set.add(name, to: .integer(1), why) }
     let expected = JSONValue.object(hostile.map { JSONValue.Member($0, .integer(1)) }).sorted
     #expect(try evaluate(.set(set)) == compact(expected))
   }
 
-  @Test func `Random strings come back from nix as they were`() throws {
+  @Test(.requires(.nix)) func `Random strings come back from nix as they were`() throws {
     let seed = SeededGenerator.seed
     var generator = SeededGenerator(seed: seed)
     let alphabet = Array("$${{}}''\\\"\n\n  \rabc\té𝄞")
@@ -64,7 +65,7 @@ import Testing
       "seed \(seed)")
   }
 
-  @Test func `Numbers, flags, operators and selections mean what the tree says`() throws {
+  @Test(.requires(.nix)) func `Numbers, flags, operators and selections mean what the tree says`() throws {
     var set = NixSet()
     set.add(["a", "b"], to: .integer(.min), why)
     set.add("c", to: .list([.integer(-1), .integer(.max), .null, .boolean(false)]), why)

@@ -4,6 +4,7 @@ import DiskPlanning
 import FleetModel
 import Encodings
 import NixEmission
+import Requirements
 import SystemdUnits
 import Testing
 
@@ -38,7 +39,7 @@ import Testing
     #expect(module.contains("[ pkgs.git ]") && module.contains("pkgs,"), "\(module)")
   }
 
-  @Test func `Every file of a node parses`() throws {
+  @Test(.requires(.nix)) func `Every file of a node parses`() throws {
     let tool = try NixTool()
     let files = try files()
     #expect(
@@ -53,7 +54,7 @@ import Testing
     try tool.remove()
   }
 
-  @Test func `disko gets the plan`() throws {
+  @Test(.requires(.nix)) func `disko gets the plan`() throws {
     let tool = try NixTool()
     let json = try tool.json(of: Array(text("disko.nix", in: files()).utf8))
     #expect(json == disko.filter { !$0.isWhitespace })
@@ -78,7 +79,7 @@ import Testing
         "type":"lvm_vg"}}}}}
     """
 
-  @Test func `NixOS gets the units that other systems get`() throws {
+  @Test(.requires(.nix)) func `NixOS gets the units that other systems get`() throws {
     let tool = try NixTool()
     try writeServices(files(), with: tool)
     let module = try tool.json(of: Array(Self.services.utf8))
@@ -152,7 +153,7 @@ import Testing
     #expect(try files(units: units).map(\.text) == texts)
   }
 
-  @Test func `Instances of a template are wanted, the template is not`() throws {
+  @Test(.requires(.nix)) func `Instances of a template are wanted, the template is not`() throws {
     var node = Fixture.node()
     node.services[0].instances = [written("a", "instance-a"), written("b c", "instance-b")]
     var unit = Fixture.units[0]
@@ -174,7 +175,7 @@ import Testing
     try tool.remove()
   }
 
-  @Test func `The network and the firewall follow the model`() throws {
+  @Test(.requires(.nix)) func `The network and the firewall follow the model`() throws {
     let tool = try NixTool()
     try tool.write(Array(text("network.nix", in: files()).utf8), to: "network.nix")
     let json = try tool.json(
@@ -209,7 +210,7 @@ import Testing
     #expect(text.contains("allowedTCPPorts = [ 2379 ];"))
   }
 
-  @Test func `Bonds, VLANs and routers beyond the block are networkd's`() throws {
+  @Test(.requires(.nix)) func `Bonds, VLANs and routers beyond the block are networkd's`() throws {
     var node = Fixture.node()
     var wide = Network(name: Fixture.name("public"))
     wide.gateway = Fixture.address("10.0.0.1")

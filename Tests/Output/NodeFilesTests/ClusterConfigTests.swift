@@ -4,6 +4,7 @@ import Host
 import Encodings
 import NodeFiles
 import Repository
+import Requirements
 import Testing
 
 @Suite struct ClusterConfigTests {
@@ -59,7 +60,7 @@ import Testing
     #expect(told["webhook_url"]?.text == "https://deploy.plasma.local/nodes")
   }
 
-  @Test func bothSchemasTakeIt() throws {
+  @Test(.requires(.pythonJSONSchema)) func bothSchemasTakeIt() throws {
     let documents = [try document(), try document(.bootstrap), try document(isSecure: false)]
     #expect(try problems(try schema(), documents) == ["[]", "[]", "[]"])
     let first = try JSONReader.parse(Array(Self.firstSchema.utf8))
@@ -67,7 +68,7 @@ import Testing
   }
 
   /// What the first schema's own text shows: peers by host name, and paths of certificates.
-  @Test func oursTakesTheFirstExamples() throws {
+  @Test(.requires(.pythonJSONSchema)) func oursTakesTheFirstExamples() throws {
     let base: [JSONValue.Member] = [
       .init("node_id", .string("node01")), .init("node_role", .string("control-plane")),
       .init("cluster_name", .string("plasmacloud")),
@@ -95,7 +96,7 @@ import Testing
   }
 
   /// A schema that takes everything would pass the tests above.
-  @Test func oursRefusesWhatIsWrong() throws {
+  @Test(.requires(.pythonJSONSchema)) func oursRefusesWhatIsWrong() throws {
     let good = try document()
     func changed(_ key: String, _ value: JSONValue?) -> JSONValue {
       .object((good.members ?? []).compactMap { $0.key == key ? value.map { .init(key, $0) } : $0 })

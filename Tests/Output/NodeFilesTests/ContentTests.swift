@@ -4,6 +4,7 @@ import FleetModel
 import Host
 import Encodings
 import NodeFiles
+import Requirements
 import SeededRandom
 import Testing
 
@@ -68,7 +69,7 @@ import Testing
   }
 
   /// Python reads the same out of the TOML and the JSON that a value becomes, whatever it holds.
-  @Test(arguments: [1, 2, 3, 4])
+  @Test(.requires(.python), arguments: [1, 2, 3, 4])
   func tomlSurvivesItsReader(seed: UInt64) throws {
     var random = SeededGenerator(seed: seed)
     var fixture = Fixture()

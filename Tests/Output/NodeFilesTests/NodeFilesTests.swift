@@ -4,6 +4,7 @@ import FleetModel
 import Host
 import Encodings
 import NodeFiles
+import Requirements
 import SecretStore
 import Testing
 
@@ -114,7 +115,7 @@ import Testing
   }
 
   /// systemd-sysusers and systemd-tmpfiles make of the files what the node needs.
-  @Test func systemdReadsAccountsAndDirectories() throws {
+  @Test(.requires(.root, .systemd)) func systemdReadsAccountsAndDirectories() throws {
     var fixture = Fixture()
     let artifacts = NodeFiles.artifacts(for: try busNode(&fixture)).value ?? []
     let root = try HostFile.makeTemporaryDirectory(prefix: "imagegen-root")

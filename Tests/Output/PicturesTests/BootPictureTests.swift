@@ -2,10 +2,11 @@ import BootSimulation
 import Diagnostics
 import Host
 import Pictures
+import Requirements
 import Testing
 import UnitGraphs
 
-@Suite struct BootPictureTests {
+@Suite(.requires(.python)) struct BootPictureTests {
   private func timeline(_ units: [String: Int], names: [String] = []) -> Timeline {
     let words = (units.keys.sorted() + names).map { "Wants=\($0)\nAfter=\($0)\n" }.joined()
     let texts =

@@ -2,6 +2,7 @@ import Diagnostics
 import DiskPlanning
 import FleetModel
 import Pictures
+import Requirements
 import Testing
 
 @Suite struct DiskPictureTests {
@@ -31,7 +32,7 @@ import Testing
 
   private func gibibytes(_ number: UInt64) -> ByteCount { ByteCount(bytes: number << 30) }
 
-  @Test func `partitions and the volumes in them are there with their sizes`() throws {
+  @Test(.requires(.python)) func `partitions and the volumes in them are there with their sizes`() throws {
     let read = try SVGReader(
       DiskPicture.svg(try plan(.lvm, .uefi, [.bytes(gibibytes(80)), .rest]), title: "here"))
     #expect(read.title == "Disk of here")
@@ -46,7 +47,7 @@ import Testing
     #expect(!read.texts.contains("free"))
   }
 
-  @Test func `phones get a picture as wide as they are`() throws {
+  @Test(.requires(.python)) func `phones get a picture as wide as they are`() throws {
     let plan = try plan(.lvm, .uefi, [.bytes(gibibytes(80)), .rest])
     let read = try SVGReader(DiskPicture.svg(plan, title: "here", isNarrow: true))
     #expect(read.size[0] == 328)
@@ -55,7 +56,7 @@ import Testing
     }
   }
 
-  @Test func `what nobody takes is free`() throws {
+  @Test(.requires(.python)) func `what nobody takes is free`() throws {
     let plan = try plan(.singleExt4, .bios, [.bytes(gibibytes(20)), .bytes(gibibytes(1))])
     let read = try SVGReader(DiskPicture.svg(plan, title: "here"))
     #expect(read.texts.contains("1 bios") && read.texts.contains("GRUB's image"))
@@ -80,7 +81,8 @@ import Testing
     #expect(svg.contains("/srv/a/long/…"))
   }
 
-  @Test func `several disks are drawn one below the other, and what they form once`() throws {
+  @Test(.requires(.python))
+  func `several disks are drawn one below the other, and what they form once`() throws {
     var request = try request(.mirror, .uefi, [.bytes(gibibytes(20)), .rest])
     request.others = [
       DiskRequest.Disk(

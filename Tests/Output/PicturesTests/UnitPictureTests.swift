@@ -1,6 +1,7 @@
 import Diagnostics
 import Host
 import Pictures
+import Requirements
 import SeededRandom
 import Testing
 import UnitGraphs
@@ -33,7 +34,7 @@ import UnitGraphs
     return UnitPicture(GraphView(graph, options), title: "here") { "u/\($0.source.index):\($0.start)" }
   }
 
-  @Test func `every unit and every reason is there`() throws {
+  @Test(.requires(.python)) func `every unit and every reason is there`() throws {
     let read = try SVGReader(picture(store).svg)
     #expect(read.title == "Units of here")
     for unit in ["a.service", "b.service", "c.service", "c.socket", "d.service", "e.service", "gone.service"]
@@ -53,7 +54,7 @@ import UnitGraphs
     #expect(read.classes["ring"] == nil && read.classes["stock"] == nil)
   }
 
-  @Test func `stock units and what nobody says are drawn where asked for`() throws {
+  @Test(.requires(.python)) func `stock units and what nobody says are drawn where asked for`() throws {
     let read = try SVGReader(picture(store, stock: true, implied: true).svg)
     #expect(read.texts.contains("multi-user.target") && read.texts.contains("sysinit.target"))
     #expect(read.classes["dim", default: 0] > 2 && read.classes["stock", default: 0] > 2)
@@ -61,7 +62,8 @@ import UnitGraphs
       read.titles.contains { $0.contains("a.service has Requires=sysinit.target by default (Default") })
   }
 
-  @Test func `two units have one line with all reasons, and none for what follows from others`() throws {
+  @Test(.requires(.python))
+  func `two units have one line with all reasons, and none for what follows from others`() throws {
     let chain = graph([
       "a.service": "[Unit]\nWants=b.service c.service\n",
       "b.service": "[Unit]\nRequires=a.service\nAfter=a.service\nWants=c.service\n",
@@ -131,7 +133,7 @@ import UnitGraphs
     }
   }
 
-  @Test func `rings are told apart`() throws {
+  @Test(.requires(.python)) func `rings are told apart`() throws {
     let ring = graph([
       "a.service": "[Unit]\nAfter=b.service\n[Install]\nWantedBy=multi-user.target\n",
       "b.service": "[Unit]\nAfter=a.service\n[Install]\nWantedBy=multi-user.target\n",
@@ -141,7 +143,7 @@ import UnitGraphs
     #expect(read.classes["ring"] == 5)
   }
 
-  @Test func `names are text`() throws {
+  @Test(.requires(.python)) func `names are text`() throws {
     let svg = UnitPicture(
       GraphView(graph(["x\\x2dy.service": "[Unit]\nAfter=b.service\n"]), GraphViewOptions()),
       title: "</title><script>alert(\"&\u{1b}\")</script>"
@@ -152,7 +154,7 @@ import UnitGraphs
     #expect(read.texts.contains("x\\x2dy.service"))
   }
 
-  @Test func `long names are shortened, and whole in the tooltip`() throws {
+  @Test(.requires(.python)) func `long names are shortened, and whole in the tooltip`() throws {
     let name = String(repeating: "long", count: 40) + ".service"
     let read = try SVGReader(picture(graph(["a.service": "[Unit]\nAfter=\(name)\n"])).svg)
     #expect(read.texts.contains { $0.hasPrefix("longlong") && $0.hasSuffix("…onglonglong.service") })
@@ -160,7 +162,7 @@ import UnitGraphs
     #expect(read.size[0] < 1000)
   }
 
-  @Test func `an empty folder gives an empty picture`() throws {
+  @Test(.requires(.python)) func `an empty folder gives an empty picture`() throws {
     let read = try SVGReader(picture(graph([:])).svg)
     #expect(read.texts.first == "Units of here" && read.texts.count == 2)
   }
@@ -169,7 +171,7 @@ import UnitGraphs
     #expect(picture(store).svg == picture(store).svg)
   }
 
-  @Test func `pictures with one key differ in title and places only`() throws {
+  @Test(.requires(.python)) func `pictures with one key differ in title and places only`() throws {
     let entries = store
     let others = [picture(store), picture(store, implied: true), picture(graph(["a.service": ""]))]
     let titles = ["<here>", "there&"].map {
@@ -189,7 +191,7 @@ import UnitGraphs
     #expect(try SVGReader(moved[1].svg).titles.contains("a.service has After=b.service (u/0:8)"))
   }
 
-  @Test func `graphviz places the same units`() throws {
+  @Test(.requires(.graphviz, .python)) func `graphviz places the same units`() throws {
     let picture = picture(store)
     let result = try HostProgram.run(["dot", "-Tplain"], input: Array(picture.graphvizInput.utf8))
     try #require(result.status == 0, "\(String(decoding: result.errors, as: UTF8.self))")

@@ -1,11 +1,12 @@
 import FleetModel
 import Hardening
 import Host
+import Requirements
 import SystemdUnits
 import Testing
 
 /// How exposed the project's fleets are, as `systemd-analyze security` says.
-@Suite struct ExposureTests {
+@Suite(.requires(.systemd)) struct ExposureTests {
   /// In tenths. Above 20, a preset or the profile has to say what needs more.
   private static let expected = [
     "chainfire-cluster-join": 16, "chainfire": 12, "cluster-health-check": 16, "fiberlb": 16,

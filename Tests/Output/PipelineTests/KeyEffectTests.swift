@@ -1,5 +1,6 @@
 import Diagnostics
 import FleetModel
+import Requirements
 import Testing
 
 @testable import Profiles
@@ -40,7 +41,7 @@ import Testing
     "sandbox.except.NAME.reason", "state", "state.NAME.size", "target", "target.systemd",
   ]
 
-  @Test(arguments: nodes.keys.sorted())
+  @Test(.requires(.git), arguments: nodes.keys.sorted())
   func `every key changes an output or gets a finding`(kind: String) throws {
     var fleet = KeyFleet(node: try #require(Self.nodes[kind]))
     let keys = ProfileManual.keys.filter { [.fleet, .node, .service].contains($0.place) }

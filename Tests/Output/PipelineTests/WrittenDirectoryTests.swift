@@ -1,5 +1,6 @@
 import Diagnostics
 import Host
+import Requirements
 import Testing
 
 /// `writes`, carried out by systemd-tmpfiles and by the unit's own commands.
@@ -38,14 +39,17 @@ import Testing
     return String(decoding: result.output, as: UTF8.self)
   }
 
-  @Test func `systemd-tmpfiles creates a directory and takes none over`() throws {
+  @Test(.requires(.mounting, .systemd))
+  func `systemd-tmpfiles creates a directory and takes none over`() throws {
     let lines = try #require(
       try TextFleet(service: Self.service).outputs["files/etc/tmpfiles.d/imagegen.conf"])
     let found = try directories(after: #"echo "$input" | systemd-tmpfiles --create -"#, input: lines)
     #expect(found == Self.expected)
   }
 
-  @Test(arguments: ["{distribution: ubuntu, version: '22.04'}", "{distribution: debian, version: '11'}"])
+  @Test(
+    .requires(.mounting),
+    arguments: ["{distribution: ubuntu, version: '22.04'}", "{distribution: debian, version: '11'}"])
   func `the unit does the same where systemd may be older than 252`(target: String) throws {
     let fleet = try TextFleet(service: Self.service, node: "target: " + target)
     #expect(fleet.codes == [])

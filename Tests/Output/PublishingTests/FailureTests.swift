@@ -2,6 +2,7 @@ import Artifacts
 import Digests
 import Host
 import Publishing
+import Requirements
 import Testing
 
 /// Whatever goes wrong, the former results stay and nothing is left beside them.
@@ -174,7 +175,7 @@ import Testing
   }
 
   /// A real file system that is really full. Mounting takes root, as CI has.
-  @Test(arguments: ["size=256k", "nr_inodes=40"])
+  @Test(.requires(.mounting), arguments: ["size=256k", "nr_inodes=40"])
   func aFullDiskLeavesTheFormerResults(limit: String) async throws {
     try await Site.with { site in
       try HostFile.makeDirectories(site.out, mode: 0o755)

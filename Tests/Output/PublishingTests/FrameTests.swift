@@ -2,6 +2,7 @@ import Artifacts
 import Digests
 import Host
 import Publishing
+import Requirements
 import Testing
 
 /// Payloads as they go into bundles, compressed.
@@ -14,7 +15,7 @@ import Testing
     return SHA256.digest(of: bytes)
   }
 
-  @Test func aFrameIsMadeOnceAndLeavesNothing() async throws {
+  @Test(.requires(.zstd)) func aFrameIsMadeOnceAndLeavesNothing() async throws {
     try await Site.with { site in
       let digest = try put(Self.payload, site)
       let sources = site.sources

@@ -1,9 +1,10 @@
 import FleetModel
 import Host
 import Reports
+import Requirements
 import Testing
 
-@Suite struct FleetPageTests {
+@Suite(.requires(.python)) struct FleetPageTests {
   /// The links of a page, and the text of each; fails where an element stays open or something is fetched.
   private static let reader = """
     import html.parser, sys

@@ -3,6 +3,7 @@ import Diagnostics
 import FleetModel
 import Host
 import Reports
+import Requirements
 import Testing
 
 @Suite struct NodePageTests {
@@ -42,7 +43,7 @@ import Testing
     return String(decoding: result.output, as: UTF8.self)
   }
 
-  @Test func everythingIsOnThePage() throws {
+  @Test(.requires(.python)) func everythingIsOnThePage() throws {
     let node = try #require(Fixture(system: .nixos(stateVersion: "25.11")).nodes.first)
     let page = NodePage.html(
       for: node,
@@ -78,7 +79,7 @@ import Testing
     #expect(text.contains("id=\"graph\"") && !text.contains("id=\"boot\"") && !text.contains("id=\"disk\""))
   }
 
-  @Test func rawWaysAreMarkedAndEscaped() throws {
+  @Test(.requires(.python)) func rawWaysAreMarkedAndEscaped() throws {
     var node = try #require(Fixture(system: .nixos(stateVersion: "25.11")).nodes.first)
     node.services[0].rawDirectives = [
       RawDirective(

@@ -1,9 +1,10 @@
 import FleetModel
+import Requirements
 import Testing
 
 @testable import MachineInstallation
 
-@Suite struct NetworkComparisonTests {
+@Suite(.requires(.busybox)) struct NetworkComparisonTests {
   /// What ip(8) prints on a rented server with one address.
   private static let server: String = """
     connection 100.70.0.9 51234 100.64.7.11 22

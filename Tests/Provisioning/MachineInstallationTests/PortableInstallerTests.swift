@@ -1,12 +1,13 @@
 import Diagnostics
 import Digests
 import FleetModel
+import Requirements
 import Testing
 
 @testable import PortableInstaller
 
 /// The boot image without a boot server, run by busybox's shell on files as disks.
-@Suite struct PortableInstallerTests {
+@Suite(.requires(.busybox)) struct PortableInstallerTests {
   private static let claim: String =
     "imagegen-disks | imagegen-fit 1000000000 > run/fit; imagegen-claim --repeatable"
 
@@ -131,7 +132,7 @@ import Testing
     #expect(try machine.run(fetch + " && cat root.squashfs").output == "root")
   }
 
-  @Test func `GRUB accepts the menu, whatever the kernel's arguments are`() throws {
+  @Test(.requires(.grub)) func `GRUB accepts the menu, whatever the kernel's arguments are`() throws {
     let machine = try RentedMachine()
     let menu: String = InstallerMedium.menu(for: machine.node, order("a"), commandLine: ["a=}$b;\"", "c='"])
     try machine.write(menu, to: "grub.cfg")

@@ -2,6 +2,7 @@ import Diagnostics
 import Digests
 import FleetModel
 import Host
+import Requirements
 import Testing
 
 @testable import MachineInstallation
@@ -28,7 +29,7 @@ import Testing
     return RunningMachine(machine.node, answer: Array(answer.output.utf8))
   }
 
-  @Test(arguments: [["dash"], ["bash", "--posix"]])
+  @Test(.requires(.busybox, .openSSH), arguments: [["dash"], ["bash", "--posix"]])
   func `a server with the profile's disk is accepted, and asking writes nothing`(shell: [String]) throws {
     let (machine, key) = try server()
     try machine.addDisk("vda", gibibytes: 20)
@@ -46,17 +47,19 @@ import Testing
     #expect(try machine.run("find . -type f | sort | xargs sha256sum").output == before)
   }
 
-  @Test(arguments: [
-    ("echo $((40 << 21)) > block/vda/size", "without a serial number, its size must match"),
-    ("cp -r block/vda block/vdb", "may be vda or vdb"),
-    ("mkdir -p sys/firmware/efi", "did not boot with bios"),
-    ("touch .dockerenv", "in a container"),
-    ("mkdir sys/hypervisor && echo xen > sys/hypervisor/type", "runs under Xen"),
-    ("echo '#!/bin/sh' > sbin/ip", "cannot describe its disks and addresses"),
-    ("sed -i s/x86_64/aarch64/ sbin/uname", "has an aarch64 processor"),
-    ("rm etc/ssh/*key", "has no file with the pinned host key"),
-    ("echo IMAGEGEN-OWNER rent/v2 | dd of=dev/vda bs=4096 seek=255 conv=notrunc", "belongs to rent/v2"),
-  ])
+  @Test(
+    .requires(.busybox, .openSSH),
+    arguments: [
+      ("echo $((40 << 21)) > block/vda/size", "without a serial number, its size must match"),
+      ("cp -r block/vda block/vdb", "may be vda or vdb"),
+      ("mkdir -p sys/firmware/efi", "did not boot with bios"),
+      ("touch .dockerenv", "in a container"),
+      ("mkdir sys/hypervisor && echo xen > sys/hypervisor/type", "runs under Xen"),
+      ("echo '#!/bin/sh' > sbin/ip", "cannot describe its disks and addresses"),
+      ("sed -i s/x86_64/aarch64/ sbin/uname", "has an aarch64 processor"),
+      ("rm etc/ssh/*key", "has no file with the pinned host key"),
+      ("echo IMAGEGEN-OWNER rent/v2 | dd of=dev/vda bs=4096 seek=255 conv=notrunc", "belongs to rent/v2"),
+    ])
   func `a machine that differs is refused`(change: String, reason: String) throws {
     let (machine, key) = try server()
     try machine.addDisk("vda", gibibytes: 20)
@@ -65,7 +68,8 @@ import Testing
     #expect(found.count == 1 && found.allSatisfy { $0.contains(reason) }, "\(found)")
   }
 
-  @Test func `a disk that is kept needs no --wipe, and must have what the profile says`() throws {
+  @Test(.requires(.busybox, .openSSH))
+  func `a disk that is kept needs no --wipe, and must have what the profile says`() throws {
     let (machine, key) = try server(
       disk: RentedMachine.disk
         + ", disks: {srv: {device: /dev/vdb, serial: srv, size: 9GiB, format: ext4, mount: /srv, keep: true}}"
@@ -81,7 +85,8 @@ import Testing
     )
   }
 
-  @Test func `a machine with a release counts as installed, for its cluster`() throws {
+  @Test(.requires(.busybox, .openSSH))
+  func `a machine with a release counts as installed, for its cluster`() throws {
     let (machine, _) = try server()
     try machine.run("mkdir etc/imagegen && ln -s release etc/imagegen/current")
     #expect(try ask(machine).wasInstalled)
@@ -100,7 +105,8 @@ import Testing
     #expect(!accepts(["19.1G"], [plain, plain]) && accepts(["19.1G", "19.1G"], [plain, plain]))
   }
 
-  @Test func `a file gets its name only when it is whole, and a damaged copy begins again`() throws {
+  @Test(.requires(.busybox))
+  func `a file gets its name only when it is whole, and a damaged copy begins again`() throws {
     let machine = try RentedMachine()
     let arguments: [String] = [
       machine.folder + "/run/root", "6", "\(SHA256.digest(of: Array("abcdef".utf8)))",
@@ -118,7 +124,8 @@ import Testing
     #expect(try machine.run("cat run/root").output == "abcdef")
   }
 
-  @Test func `the host key joins the initrd on the machine, and a refused kernel leaves no copy of it`()
+  @Test(.requires(.busybox, .cpio, .openSSH))
+  func `the host key joins the initrd on the machine, and a refused kernel leaves no copy of it`()
     throws
   {
     let (machine, _) = try server()

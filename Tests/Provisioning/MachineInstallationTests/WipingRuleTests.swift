@@ -1,10 +1,11 @@
 import DiskGuard
 import FleetModel
 import Host
+import Requirements
 import Testing
 
 /// The one rule for wiping, in every way, with the real blkid on files as disks.
-@Suite struct WipingRuleTests {
+@Suite(.requires(.busybox, .gdisk)) struct WipingRuleTests {
   struct Row: CustomTestStringConvertible {
     let testDescription: String
     /// What the profile says of the further disk, vdb.
@@ -147,7 +148,7 @@ import Testing
     try machine.run("md5sum \(disks)", shell: ["dash"]).output
   }
 
-  @Test(arguments: WipingWay.allCases, rows)
+  @Test(.requires(.nix), arguments: WipingWay.allCases, rows)
   func `every way decides alike, and a refusal leaves all disks as they are`(way: WipingWay, row: Row) throws
   {
     let machine = try machine(way, row)
@@ -171,7 +172,7 @@ import Testing
     (parts, "table vdb; imagegen-mark vdb \(WipingWay.nonce) rent/v1 installed"),
   ]
 
-  @Test(arguments: [WipingWay.network, .medium], [0, 1])
+  @Test(.requires(.nix), arguments: [WipingWay.network, .medium], [0, 1])
   func `an unfinished order formats again what it wrote, and a spent one nothing`(way: WipingWay, kind: Int)
     throws
   {
@@ -189,7 +190,7 @@ import Testing
     }
   }
 
-  @Test(arguments: [WipingWay.network, .medium])
+  @Test(.requires(.nix), arguments: [WipingWay.network, .medium])
   func `an unfinished order does not format a disk that was put in meanwhile`(way: WipingWay) throws {
     let machine = try machine(way, Row("", ":", ""))
     try #require(try way.ask(machine).verdicts == "format format")
@@ -197,7 +198,7 @@ import Testing
     #expect(try way.ask(machine).said.contains("use --wipe srv"))
   }
 
-  @Test(arguments: [WipingWay.network, .medium])
+  @Test(.requires(.nix), arguments: [WipingWay.network, .medium])
   func `an order outside its time needs consent, and one that has begun goes on`(way: WipingWay) throws {
     let machine = try machine(way, Row("", ":", ""))
     let (now, before) = (HostClock.secondsSince1970, try bytes(machine))
@@ -213,6 +214,7 @@ import Testing
   }
 
   @Test(
+    .requires(.nix),
     arguments: WipingWay.allCases,
     [
       "table vdb; owner vdb rent/v2", "ext4 vdb -U \(uuid("content", "rent/v2", "srv"))",
@@ -231,7 +233,7 @@ import Testing
     #expect(try way.ask(machine, on: terms).verdicts == "format format")
   }
 
-  @Test(arguments: [0, (2 << 20) - 1, (9 << 30) - (1 << 20), (9 << 30) - 1])
+  @Test(.requires(.nix), arguments: [0, (2 << 20) - 1, (9 << 30) - (1 << 20), (9 << 30) - 1])
   func `one byte at an end saves a disk with keep, until the offered command clears it`(offset: Int) throws {
     let disk = "truncate -s 9G dev/vdb; echo | dd of=dev/vdb bs=1 seek=\(offset) conv=notrunc"
     let machine = try machine(.network, Row("", further: Self.whole + ", keep: true", disk, ""))
@@ -241,7 +243,8 @@ import Testing
     #expect(try WipingWay.network.ask(machine).verdicts == "format format")
   }
 
-  @Test func `disko's guard accepts a blank disk with keep twice, but not after a read error`() throws {
+  @Test(.requires(.nix))
+  func `disko's guard accepts a blank disk with keep twice, but not after a read error`() throws {
     let machine = try machine(.disko, Row("", further: Self.parts + ", keep: true", ":", ""))
     try #require(try WipingWay.disko.ask(machine).verdicts == "format format")
     #expect(try machine.run("bash disko").output == "wiped\n")

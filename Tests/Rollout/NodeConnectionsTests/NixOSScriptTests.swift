@@ -1,10 +1,11 @@
 import Host
+import Requirements
 import Testing
 
 @testable import NodeConnections
 
 /// Functions of the NixOS script, on a machine whose programs are stand-ins.
-struct NixOSScriptTests {
+@Suite(.requires(.nix)) struct NixOSScriptTests {
   private static let secret: String = "hunter2-hunter2"
   private static let blanking: String = "exec sed s/\(secret)/[secret]/"
 

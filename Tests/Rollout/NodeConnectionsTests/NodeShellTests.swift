@@ -2,12 +2,14 @@ import Bundles
 import Diagnostics
 import Encodings
 import Host
+import Requirements
 import Testing
 
 @testable import NodeConnections
 
 struct NodeShellTests {
-  @Test func `a node's settings do not reach a jump host of the same name`() async throws {
+  @Test(.requires(.openSSH))
+  func `a node's settings do not reach a jump host of the same name`() async throws {
     var host = RemoteHost(node: "node01", destination: "gate.my.example", user: "deployer")
     (host.port, host.jump, host.aliases) = (2201, "gate.my.example", ["[gate.my.example]:2201"])
     let files = try ClientFiles(hosts: [host], knownHosts: "/nonexistent/known_hosts")

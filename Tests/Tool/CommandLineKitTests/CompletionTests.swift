@@ -1,5 +1,6 @@
 import CommandLineKit
 import Host
+import Requirements
 import Testing
 
 @Suite struct CompletionTests {
@@ -151,7 +152,7 @@ import Testing
     return (String(decoding: result.output, as: UTF8.self), String(decoding: result.errors, as: UTF8.self))
   }
 
-  @Test func `groff has nothing to say about it`() throws {
+  @Test(.requires(.groff)) func `groff has nothing to say about it`() throws {
     let (text, warnings) = try rendered()
     #expect(warnings == "")
     let words = text.split { $0 == " " || $0 == "\n" }.joined(separator: " ")

@@ -1,5 +1,6 @@
 import Diagnostics
 import Host
+import Requirements
 import SystemdUnits
 import Testing
 import UnitGraphs
@@ -58,7 +59,7 @@ import UnitGraphs
     return units
   }
 
-  @Test func `links in a root are read as systemd reads them`() throws {
+  @Test(.requires(.systemd)) func `links in a root are read as systemd reads them`() throws {
     try UnitTree.with(Self.tree) { tree in
       var places = UnitPlaces(profiles: "")
       places.root = tree.folder

@@ -1,12 +1,13 @@
 import BootSimulation
 import Diagnostics
+import Requirements
 import SeededRandom
 import Testing
 import UnitGraphs
 
 /// Failures as a real systemd has them, against what the simulation says: random groups of units, all
 /// in one boot, in each of which one unit fails at boot, is killed while it runs, or is stopped.
-@Suite struct ManagerTests {
+@Suite(.requires(.mounting, .systemd)) struct ManagerTests {
   private enum Trouble: CaseIterable { case failsAtBoot, isKilled, isStopped }
 
   private struct Group {

@@ -1,11 +1,12 @@
 import Diagnostics
 import FleetModel
 import Hardening
+import Requirements
 import SeededRandom
 import SystemdUnits
 import Testing
 
-@Suite struct ExposureTests {
+@Suite(.requires(.systemd)) struct ExposureTests {
   @Test(arguments: Hardening.presets.map(\.name))
   func presetsScoreWhatSystemdSays(name: String) throws {
     let preset = try #require(Hardening.preset(named: name))

@@ -3,6 +3,7 @@ import FleetModel
 import Hardening
 import Host
 import Repository
+import Requirements
 import SystemdUnits
 import Testing
 
@@ -50,7 +51,7 @@ import Testing
       try HostFile.read(folder + "/table", limit: 1 << 20) == HostFile.read(table, limit: 1 << 20))
   }
 
-  @Test(arguments: Hardening.presets.map(\.name))
+  @Test(.requires(.systemd), arguments: Hardening.presets.map(\.name))
   func systemdTakesEveryPresetWithoutAWord(name: String) throws {
     let checked = Hardening.directives(for: sandbox(name), identity: root, ports: [try port(53)])
     #expect(checked.report.diagnostics.isEmpty)

@@ -1,12 +1,13 @@
 import Diagnostics
 import FleetModel
 import NodeUnits
+import Requirements
 import SystemdUnits
 import Testing
 
 /// A service that was not started because what it requires had failed comes up once that does; and an
 /// operator can stop it. See docs/decisions.md#dependants.
-@Suite(.serialized) struct DependantTests {
+@Suite(.requires(.mounting, .systemd), .serialized) struct DependantTests {
   private func units() throws -> [UnitFile] {
     var fixture = Fixture()
     return try #require(NodeUnits.units(for: try fixture.node(try fixture.core())).value)

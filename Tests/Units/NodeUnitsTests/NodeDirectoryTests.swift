@@ -2,6 +2,7 @@ import Diagnostics
 import FleetModel
 import Host
 import NodeUnits
+import Requirements
 import Testing
 
 @Suite struct NodeDirectoryTests {
@@ -26,7 +27,7 @@ import Testing
   }
 
   /// systemd-tmpfiles makes of the lines what they say, odd names included.
-  @Test func systemdReadsTheLines() throws {
+  @Test(.requires(.root, .systemd)) func systemdReadsTheLines() throws {
     var fixture = Fixture()
     let odd = "/srv/a\"b'c\\d%e$f"
     var service = try fixture.service("odd", user: "root")

@@ -4,6 +4,7 @@ import FleetModel
 import Glibc
 import Host
 import Repository
+import Requirements
 import SystemdUnits
 import Testing
 
@@ -28,7 +29,8 @@ import Testing
     return node
   }
 
-  @Test func `peers and clients get through, others do not, and other tables stay`() throws {
+  @Test(.requires(.iproute, .namespaces, .nftables, .python))
+  func `peers and clients get through, others do not, and other tables stay`() throws {
     let firewall = try #require(NodeFirewall(try node()))
     let folder = try HostFile.makeTemporaryDirectory(prefix: "imagegen-firewall")
     defer { try? HostFile.removeTree(folder) }
@@ -41,7 +43,7 @@ import Testing
       alone + [
         "python3", "-IB", Repository.root + "/Tests/Units/NodeFirewall/reach.py", file, "22", "2379", "2380",
         "9100",
-      ], input: Array(wanted.utf8))
+      ], input: Array(wanted.utf8), environment: ["PATH": SystemProgram.searchPath])
     try #require(run.status == 0, "\(String(decoding: run.errors, as: UTF8.self))")
     let result = try JSONReader.parse(run.output)
     let all = JSONValue.array([22, 2379, 2380, 9100].map(JSONValue.integer))

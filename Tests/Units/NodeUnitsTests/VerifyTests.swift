@@ -2,6 +2,7 @@ import Diagnostics
 import FleetModel
 import Hardening
 import NodeUnits
+import Requirements
 import SystemdUnits
 import Testing
 
@@ -13,7 +14,7 @@ import Testing
   }
 
   /// Not a word: every line systemd would log on every boot of every node.
-  @Test(arguments: ClusterMode.allCases)
+  @Test(.requires(.systemd), arguments: ClusterMode.allCases)
   func systemdHasNothingToSay(mode: ClusterMode) throws {
     var fixture = Fixture()
     var node = try fixture.everything()
@@ -29,7 +30,7 @@ import Testing
   }
 
   /// The check of the check: a unit that is wrong is found by the same call.
-  @Test func theVerificationIsReal() throws {
+  @Test(.requires(.systemd)) func theVerificationIsReal() throws {
     var fixture = Fixture()
     var service = try fixture.service("chainfire")
     service.rawDirectives = [
@@ -43,7 +44,7 @@ import Testing
     #expect(text.contains("NoSuchThing"))
   }
 
-  @Test func daemonsAndStepsScoreBelowTwo() throws {
+  @Test(.requires(.systemd)) func daemonsAndStepsScoreBelowTwo() throws {
     var fixture = Fixture()
     let node = try fixture.everything()
     let units = try #require(NodeUnits.units(for: node).value)

@@ -1,5 +1,6 @@
 import Host
 import Encodings
+import Requirements
 import SystemdUnits
 import Testing
 import UnitGraphs
@@ -45,7 +46,7 @@ import UnitGraphs
     #expect(GraphFormat.mermaid.render(UnitGraph(UnitSet(entries: ring))).contains("linkStyle "))
   }
 
-  @Test func `graphviz draws it`() throws {
+  @Test(.requires(.graphviz)) func `graphviz draws it`() throws {
     let dot = GraphFormat.dot.render(UnitGraph(UnitSet(entries: entries)))
     let result = try HostProgram.run(["dot", "-Tsvg"], input: Array(dot.utf8))
     #expect(result.status == 0 && result.errors.isEmpty, "\(String(decoding: result.errors, as: UTF8.self))")

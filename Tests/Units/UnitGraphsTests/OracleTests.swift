@@ -1,12 +1,13 @@
 import Diagnostics
 import Host
+import Requirements
 import SeededRandom
 import SystemdUnits
 import Testing
 import UnitGraphs
 
 /// Graphs are compared with those of the installed systemd, on folders made at random.
-@Suite struct OracleTests {
+@Suite(.requires(.systemd)) struct OracleTests {
   private static let kinds: [DependencyKind] = [
     .requires, .requisite, .wants, .bindsTo, .upholds, .partOf, .conflicts, .before, .after, .triggers,
     .onFailure,

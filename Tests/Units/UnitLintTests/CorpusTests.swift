@@ -1,5 +1,6 @@
 import Diagnostics
 import Host
+import Requirements
 import SystemdUnits
 import Testing
 import UnitGraphs
@@ -8,7 +9,7 @@ import UnitGraphs
 
 /// All units that systemd's own package ships, which work: whatever is found in them at error level is an
 /// accusation of the innocent. Packages of others are looked at by `Tests/Interop/debian-packages`.
-@Suite struct CorpusTests {
+@Suite(.requires(.systemd)) struct CorpusTests {
   private func corpus() throws -> [UnitFolderEntry] {
     var entries: [UnitFolderEntry] = []
     let root = "/lib/systemd/system"

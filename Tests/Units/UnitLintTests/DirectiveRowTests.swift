@@ -1,5 +1,6 @@
 import Diagnostics
 import Host
+import Requirements
 import SystemdUnits
 import Testing
 import UnitGraphs
@@ -8,7 +9,7 @@ import UnitGraphs
 
 /// Every row of the directive catalogue that systemd 252 knows, each in a unit of its own, with a value that
 /// is right and one that never is: all at once through `systemd-analyze verify`, and through the linter.
-@Suite struct DirectiveRowTests {
+@Suite(.requires(.systemd)) struct DirectiveRowTests {
   /// A directive in one of its sections, in the second line of a unit.
   private struct Row {
     let unit: String

@@ -1,4 +1,5 @@
 import Host
+import Requirements
 import Testing
 
 @testable import UnitLint
@@ -25,7 +26,7 @@ import Testing
   }
 
   /// systemd's generator for environment.d(5) has the same parser, and prints what it read for a shell.
-  @Test(.enabled(if: HostProgram.find(generator) != nil)) func `the cases hold for systemd itself`() throws {
+  @Test(.requires(.systemd)) func `the cases hold for systemd itself`() throws {
     let work = try HostFile.makeTemporaryDirectory(prefix: "imagegen-environment")
     defer { try? HostFile.removeTree(work) }
     try HostFile.makeDirectories(work + "/environment.d", mode: 0o755)

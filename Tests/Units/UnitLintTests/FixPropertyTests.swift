@@ -1,5 +1,6 @@
 import Diagnostics
 import Host
+import Requirements
 import SeededRandom
 import Testing
 import UnitGraphs
@@ -65,7 +66,7 @@ import UnitGraphs
   }
 
   /// Whatever `systemd-analyze verify` says of a mended unit it said before.
-  @Test func `systemd complains of nothing new`() throws {
+  @Test(.requires(.systemd)) func `systemd complains of nothing new`() throws {
     var fixed = 0
     let examples: [(Rule, String)] = UnitLintRules.all.map { ($0, $0.example) }
     let others: [(Rule, String)] = try RuleFixture.all.flatMap { fixture in

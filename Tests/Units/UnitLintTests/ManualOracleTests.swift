@@ -1,12 +1,13 @@
 import Diagnostics
 import Host
+import Requirements
 import Testing
 import UnitGraphs
 
 @testable import UnitLint
 
 /// The manuals of rules about single files against the reader of systemd itself.
-@Suite struct ManualOracleTests {
+@Suite(.requires(.systemd)) struct ManualOracleTests {
   /// Besides the errors of the family SY, the rules whose example `systemd-analyze verify` of systemd 252 complains of.
   private static let told: Set<String> = [
     "SY007", "SY020", "SY024", "SY037", "SY038", "SY040", "SY041", "SY035",
@@ -58,7 +59,7 @@ import UnitGraphs
 }
 
 /// Values against systemd's reader: what it leaves out with a warning, SY013 finds, and nothing else.
-@Suite struct ValueOracleTests {
+@Suite(.requires(.systemd)) struct ValueOracleTests {
   private static let values: [(section: String, name: String, values: [String])] = [
     ("Service", "SuccessExitStatus", ["0,143", "SIGTREM", "0 143", "SIGTERM", "TEMPFAIL", "256", "0x10"]),
     ("Service", "IPAddressDeny", ["all", "any", "10.0.0.0/33", "::/0 localhost", "fe80::1/64"]),

@@ -1,5 +1,6 @@
 import Diagnostics
 import Host
+import Requirements
 import SystemdUnits
 import Testing
 import UnitGraphs
@@ -7,7 +8,7 @@ import UnitGraphs
 @testable import UnitLint
 
 /// Rules that say that systemd refuses something: it is asked whether it does, about the manual's own examples.
-@Suite struct RefusalTests {
+@Suite(.requires(.systemd)) struct RefusalTests {
   private static let refused = [
     "GR001", "GR010", "GR030", "LC003", "MT001", "MT002", "MT006", "TI002", "TI003", "TI004", "TP003",
   ]

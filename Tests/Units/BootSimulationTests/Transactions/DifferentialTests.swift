@@ -1,5 +1,6 @@
 import BootSimulation
 import Host
+import Requirements
 import SystemdUnits
 import Testing
 import UnitGraphs
@@ -23,7 +24,7 @@ import UnitGraphs
     var unseen: String?
   }
 
-  @Test func `systemd does what is predicted, and all of it`() async throws {
+  @Test(.requires(.systemd)) func `systemd does what is predicted, and all of it`() async throws {
     let sets = HostEnvironment.value("IMAGEGEN_DIFFERENTIAL_SETS").flatMap { Int($0) } ?? 40
     let first = HostEnvironment.value("IMAGEGEN_DIFFERENTIAL_SEED").flatMap { UInt64($0) } ?? 1
     let host = try Self.hostUnits()
