@@ -17,11 +17,26 @@ public struct InstallerFile: Sendable {
   }
 
   /// What to say if it is missing.
-  public var absence: String { "the static \(name) is not next to imagegen" }
+  public var absence: String {
+    isDebugBuild
+      ? "the \(name) next to imagegen is a debug build, which needs libraries that nodes do not have"
+      : "the static \(name) is not next to imagegen"
+  }
+
+  private var isDebugBuild: Bool {
+    guard let path = try? findPath(), let libraries = try? HostLibraries.of(path) else { return false }
+    return !libraries.isEmpty
+  }
+
+  private func findPath() throws(HostError) -> String? {
+    let directory = WorkingFolder.parent(of: try HostProgram.ownPath())
+    return HostProgram.find("\(directory)/\(name)")
+  }
 
   /// How to get it.
   public var help: String {
     switch architecture {
+    case .x86_64 where isDebugBuild: "run `scripts/first-run`, and use .build/release/imagegen"
     case .x86_64: "run `scripts/build`, or install imagegen from its package"
     case .aarch64:
       "run `scripts/build \(name)`, or install imagegen from its package; "
@@ -31,10 +46,7 @@ public struct InstallerFile: Sendable {
 
   /// `nil` if it is missing. A debug build is linked to libraries that nodes do not have: it counts as missing.
   public func read() throws(HostError) -> [UInt8]? {
-    let directory = WorkingFolder.parent(of: try HostProgram.ownPath())
-    guard let path = HostProgram.find("\(directory)/\(name)"), try HostLibraries.of(path).isEmpty else {
-      return nil
-    }
+    guard let path = try findPath(), try HostLibraries.of(path).isEmpty else { return nil }
     return try HostFile.read(path, limit: 64 << 20)
   }
 
