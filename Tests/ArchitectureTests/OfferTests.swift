@@ -3,7 +3,7 @@ import Testing
 @Suite struct OfferTests {
   /// Manuals, generated files and what another machine says are the same wherever the operator is.
   private static let unplaced = [
-    "Rules.swift", "Table.swift", "/AllRules/", "/RolloutOptions.swift", "/Profiles/Keys/",
+    "Rules.swift", "Table.swift", "/AllRules/", "/LegacyDeploySpelling.swift", "/Profiles/Keys/",
     "/Profiles/Schema/",
     "/Output/Reports/", "/Output/NodeFiles/", "Sources/Node/",
   ]

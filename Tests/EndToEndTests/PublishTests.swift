@@ -45,6 +45,19 @@ import Testing
     }
   }
 
+  @Test func `-y confirms the wipe of boot arm`() throws {
+    try with { workplace in
+      _ = try publish(workplace, "plasmacloud/node01")
+      let unarmedScript = try script(workplace)
+      let arguments = ["boot", "arm", "plasmacloud/node01"] + Self.source
+      #expect(try workplace.run(arguments).status == 1)
+      #expect(try workplace.run(arguments + ["-y", "--dry-run"]).status == 0)
+      #expect(try script(workplace) == unarmedScript)
+      #expect(try workplace.run(arguments + ["-y"]).status == 0)
+      #expect(try script(workplace) != unarmedScript)
+    }
+  }
+
   /// Neither images nor scripts show where and when they were made: path, clock, time zone, locale, umask, owner and
   /// times of the files they are made of, the order in which folders list them.
   @Test func surroundingsDoNotShow() throws {

@@ -4,6 +4,8 @@ internal import LanguageServer
 
 extension Command {
   /// In the order of the help.
+  ///
+  /// An async function with a typed error is wrapped in a closure, as Swift 6.3 can crash when it converts one.
   static let all: [Command] =
     building.headed("Write profiles and build nodes") + machines.headed("Install machines")
     + changing.headed("Change running nodes") + looking.headed("Inspect running nodes")
@@ -12,43 +14,56 @@ extension Command {
 
   private static var building: [Command] {
     [
-      Command(ToolTable.initialize, .profiles, reads: [.project, .quiet], waiting: InitCommand.run),
+      Command(
+        ToolTable.initialize, .profiles, reads: [.project, .quiet], waiting: { try await InitCommand.run($0) }
+      ),
       Command(
         ToolTable.check, .profiles, reads: [.project, .talk], formats: ["sarif", "github", "junit"],
         CheckCommand.run),
-      Command(ToolTable.build, .fleet, reads: .all, waiting: BuildCommand.run),
+      Command(ToolTable.build, .fleet, reads: .all, waiting: { try await BuildCommand.run($0) }),
       Command(ToolTable.diff, .fleet, reads: [.project, .identity, .findings], DiffCommand.run),
       Command(
         ReviewCommand.spec, .profiles, reads: [.jobs, .format, .quiet], formats: ["markdown"],
-        waiting: ReviewCommand.run),
+        waiting: { try await ReviewCommand.run($0) }),
       Command(ToolTable.list, .profiles, reads: [.profiles, .findings], ListCommand.run),
       Command(ToolTable.pin, .profiles, reads: [.project, .talk], PinCommand.run),
-      Command(ImportCommand.spec, .outside, reads: [.secrets, .identity, .talk], waiting: ImportCommand.run),
+      Command(
+        ImportCommand.spec, .outside, reads: [.secrets, .identity, .talk],
+        waiting: { try await ImportCommand.run($0) }),
     ]
   }
 
   private static var machines: [Command] {
     [
-      Command(
-        ImageCommand.spec, .outside, reads: .all, formats: ImageCommand.formats, waiting: ImageCommand.run),
-      Command(ToolTable.install, .fleet, reads: .all, waiting: RackCommand.run),
+      Command(ImageCommand.spec, .outside, formats: ImageCommand.formats, parsing: { try ImageCommand($0) }),
+      Command(InstallCommand.spec, .fleet, parsing: { try InstallCommand.parse($0) }),
       Command(ToolTable.publish, .outside, reads: [.store, .jobs, .talk], waiting: PublishCommand.run),
       Command(ToolTable.boot, .outside, reads: [.store, .jobs, .talk], waiting: PublishCommand.run),
-      Command(ToolTable.prove, .outside, reads: [.store, .jobs, .talk], waiting: ProveCommand.run),
-      Command(ToolTable.serve, .outside, reads: [.jobs, .talk], waiting: ServeCommand.run),
+      Command(
+        ToolTable.prove, .outside, reads: [.store, .jobs, .talk], waiting: { try await ProveCommand.run($0) }),
+      Command(ToolTable.serve, .outside, reads: [.jobs, .talk], waiting: { try await ServeCommand.run($0) }),
     ]
   }
 
   private static var changing: [Command] {
     [
-      ToolTable.deploy, ToolTable.rollback, ToolTable.restart, ToolTable.upgrade, ToolTable.remove,
-      ToolTable.eject,
-    ].map(
-      rollout) + [
-        Command(DiskCommand.spec, .outside, reads: .all, waiting: DiskCommand.run),
-        Command(PowerTable.spec, .hardware, reads: .all, waiting: PowerCommand.run),
-        Command(ToolTable.lab, .lab, reads: [.profiles, .out, .talk], waiting: LabCommand.run),
-      ]
+      Command(
+        DeployCommand.spec, .fleet,
+        parsing: { session in
+          let translation = try LegacyDeploySpelling.translate(session)
+          session.note(translation.notes)
+          return translation.command
+        }),
+      Command(RollbackCommand.spec, .fleet, parsing: { try RollbackCommand($0) }),
+      Command(RestartCommand.spec, .fleet, parsing: { try RestartCommand($0) }),
+      Command(UpgradeCommand.spec, .fleet, parsing: { try UpgradeCommand($0) }),
+      Command(RemoveCommand.spec, .fleet, parsing: { try RemoveCommand($0) }),
+      Command(EjectCommand.spec, .fleet, parsing: { try EjectCommand($0) }),
+      Command(DiskReplaceCommand.spec, .outside, parsing: { try DiskReplaceCommand($0) }),
+      Command(PowerCommand.spec, .hardware, parsing: { try PowerCommand($0) }),
+      Command(
+        ToolTable.lab, .lab, reads: [.profiles, .out, .talk], waiting: { try await LabCommand.run($0) }),
+    ]
   }
 
   private static var looking: [Command] {
@@ -71,8 +86,7 @@ extension Command {
             session throws(CommandFailure) in
             try SecretValueCommand.run(action, session)
           }
-        } + storeChanges
-          + [ToolTable.restoreSecret, ToolTable.recoverSecret, ToolTable.adoptNodes].map(rollout),
+        } + storeChanges,
         SecretsCommand.run),
       Command(ToolTable.operators, .fleet, reads: [.store, .talk], OperatorsCommand.run),
     ]
@@ -84,6 +98,9 @@ extension Command {
       Command(SecretNameCommand.remove, .fleet, reads: [.store, .talk], SecretNameCommand.run),
       Command(RekeyCommand.rekey, .fleet, reads: [.store, .talk], RekeyCommand.runRekey),
       Command(RekeyCommand.accept, .fleet, reads: [.store, .talk], RekeyCommand.runAccept),
+      Command(SecretsRestoreCommand.spec, .fleet, parsing: { try SecretsRestoreCommand($0) }),
+      Command(SecretsRecoverCommand.spec, .fleet, parsing: { try SecretsRecoverCommand($0) }),
+      Command(SecretsAdoptCommand.spec, .fleet, parsing: { try SecretsAdoptCommand($0) }),
     ]
   }
 
@@ -91,14 +108,16 @@ extension Command {
     [
       Command(
         ToolTable.lint, .profiles, reads: [.project, .talk], formats: ["sarif", "github", "junit"],
-        waiting: LintCommand.run),
+        waiting: { try await LintCommand.run($0) }),
       Command(
         ToolTable.graph, .fleet, reads: [.profiles, .findings], formats: ["dot", "mermaid", "svg"],
         GraphCommand.run),
       Command(
         ToolTable.simulate, .fleet, reads: [.profiles, .jobs, .findings], formats: ["svg"],
         SimulateCommand.run),
-      Command(ToolTable.bringUp, .fleet, reads: [.profiles, .jobs, .findings], waiting: BringUpCommand.run),
+      Command(
+        ToolTable.bringUp, .fleet, reads: [.profiles, .jobs, .findings],
+        waiting: { try await BringUpCommand.run($0) }),
     ]
   }
 
@@ -110,9 +129,5 @@ extension Command {
       Command(ToolTable.completions, .profiles, reads: [], CompletionsCommand.run),
       Command(ToolTable.man, .profiles, reads: [], ManCommand.run),
     ]
-  }
-
-  private static func rollout(_ spec: CommandSpec) -> Command {
-    Command(spec, .fleet, reads: .all, waiting: DeployCommand.run)
   }
 }

@@ -7,18 +7,6 @@ extension ToolTable {
   private static let localRoot: OptionSpec = OptionSpec(
     "to", .one("DIR"), help: "PXE directory")
 
-  /// Options of `boot arm` that `publish` does not show.
-  static let arming =
-    [
-      OptionSpec(
-        "mirror", .one("URL"), help: "Debian mirror, or file of apt sources, for armed Debian nodes"),
-      allowKey,
-      OptionSpec("again", help: "with --all or a fleet: arm installed nodes too"),
-      OptionSpec("yes", help: "arm without asking"),
-      OptionSpec(
-        "interrupt", .many("GROUP"), help: "arm voters although this group may lose its quorum and its data"),
-    ] + wipeOptions(expires: "never, but 1d for a fleet of imagegen 0.4.0 or later")
-
   private static let machines = OperandSpec("NODE", .any, help: "node name, FLEET/NODE, or a fleet's name")
   private static let allMachines = OptionSpec("all", short: "a", help: "all nodes of the boot server")
 
@@ -31,16 +19,7 @@ extension ToolTable {
         "list", summary: "list generations, and machines with their state and last report", usage: "--to DIR",
         options: [bootRoot],
         examples: [.init("imagegen boot list --to /srv/pxe", "show the state of each machine")]),
-      CommandSpec(
-        "arm", summary: "allow one installation that wipes the disks of nodes",
-        discussion: """
-          Publishes the nodes and arms them for a single installation. A node that is published already keeps its \
-          image. Lists the disks, and asks at a terminal. An additional disk must be blank, unless --wipe names it or the \
-          profile keeps it. A Debian node then installs itself.
-          """,
-        usage: "NODE... | --all --to DIR", operands: publish.operands,
-        options: publish.options.filter { !$0.isHidden } + arming,
-        examples: [.init("imagegen boot arm node01 --to /srv/pxe", "allow node01 to be installed")]),
+      BootArmCommand.spec,
       CommandSpec(
         "disarm", summary: "cancel the pending installation of nodes",
         discussion: """

@@ -9,21 +9,20 @@ extension Session {
   /// - Parameter words: What follows the verb of this command.
   nonisolated(nonsending) func withChosenNodes(
     of selection: FleetSelection, words: [String],
-    _ work: nonisolated(nonsending) ([ChosenNode]) async throws(CommandFailure) -> Report
-  ) async throws(CommandFailure) -> Report {
+    _ work: nonisolated(nonsending) ([ChosenNode]) async throws -> Report
+  ) async throws -> Report {
     guard !selection.report.hasErrors else { return selection.report.errors }
     return try await adding(selection.parts, from: 0, to: [], words: words, work)
   }
 
   private nonisolated(nonsending) func adding(
     _ parts: [FleetSelection.Part], from index: Int, to chosen: [ChosenNode], words: [String],
-    _ work: nonisolated(nonsending) ([ChosenNode]) async throws(CommandFailure) -> Report
-  ) async throws(CommandFailure) -> Report {
+    _ work: nonisolated(nonsending) ([ChosenNode]) async throws -> Report
+  ) async throws -> Report {
     guard index < parts.count else { return try await work(chosen) }
     let part = parts[index]
-    return try await withReachableNodes(of: part, words: words) {
-      deployment, reachable throws(CommandFailure) in
-      let nodes = try reachable.map { name throws(CommandFailure) in
+    return try await withReachableNodes(of: part, words: words) { deployment, reachable in
+      let nodes = try reachable.map { name in
         try ChosenNode(name, of: deployment, isNamed: part.isByName, isAmongFleets: parts.count > 1)
       }
       return try await adding(parts, from: index + 1, to: chosen + nodes, words: words, work)
@@ -33,9 +32,9 @@ extension Session {
   /// Works with those chosen nodes of one fleet that errors in the profiles leave within reach, if there are any.
   nonisolated(nonsending) func withReachableNodes(
     of part: FleetSelection.Part, words: [String],
-    _ work: nonisolated(nonsending) (FleetDeployment, [Name]) async throws(CommandFailure) -> Report
-  ) async throws(CommandFailure) -> Report {
-    try await withNodes(of: part, words: words) { deployment throws(CommandFailure) in
+    _ work: nonisolated(nonsending) (FleetDeployment, [Name]) async throws -> Report
+  ) async throws -> Report {
+    try await withNodes(of: part, words: words) { deployment in
       let reachable: [Name] = deployment.flaws.reachable(among: part.nodes)
       guard !reachable.isEmpty else { return deployment.flaws.findings(about: part.nodes) }
       return deployment.completing(try await work(deployment, reachable), about: part.nodes)

@@ -17,7 +17,7 @@ struct Command: Sendable {
     case hardware
   }
 
-  typealias Work<Status> = nonisolated(nonsending) @Sendable (Session) async throws(CommandFailure) -> Status
+  typealias Work<Status> = nonisolated(nonsending) @Sendable (Session) async throws -> Status
 
   fileprivate(set) var spec: CommandSpec
   let reach: Reach
@@ -49,7 +49,7 @@ struct Command: Sendable {
     subcommands: [Command] = [],
     _ work: @escaping @Sendable (Session) throws(CommandFailure) -> ExitStatus
   ) {
-    let run: Work<Int32> = { session async throws(CommandFailure) in try work(session).rawValue }
+    let run: Work<Int32> = { session async throws in try work(session).rawValue }
     self.init(spec, reach, reads: common, formats: formats, subcommands: subcommands, passing: run)
   }
 
@@ -58,8 +58,19 @@ struct Command: Sendable {
     _ spec: CommandSpec, _ reach: Reach, reads common: CommonOptions, formats: [String] = [],
     waiting work: @escaping Work<ExitStatus>
   ) {
-    let run: Work<Int32> = { session throws(CommandFailure) in try await work(session).rawValue }
+    let run: Work<Int32> = { session in try await work(session).rawValue }
     self.init(spec, reach, reads: common, formats: formats, passing: run)
+  }
+
+  /// Creates the row of a command that changes machines. Such a command reads all common options.
+  ///
+  /// - Parameter parse: Validates the command line, and returns the command with its typed options.
+  init(
+    _ spec: CommandSpec, _ reach: Reach, formats: [String] = [],
+    parsing parse: @escaping @Sendable (Session) throws -> any MachineCommand
+  ) {
+    let run: Work<Int32> = { session in try await parse(session).run(in: session).rawValue }
+    self.init(spec, reach, reads: .all, formats: formats, passing: run)
   }
 
   /// The row that runs a verb, given with or without its subcommand.

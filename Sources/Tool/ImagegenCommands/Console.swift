@@ -30,22 +30,6 @@ enum Console {
     return ["y", "yes"].contains(HostQuestion.answer()?.lowercased())
   }
 
-  /// Asks before disks are given up. Earlier versions took the lack of a terminal for a yes.
-  ///
-  /// - Parameters:
-  ///   - isAnswered: Whether `--yes` is given.
-  ///   - isStrict: Whether the fleet names a version that needs `--yes` without a terminal.
-  static func agreesToWipe(_ question: String, isAnswered: Bool, isStrict: Bool) -> Bool {
-    if isAnswered { return true }
-    if HostQuestion.isPossible { return agrees(question) }
-    say(
-      isStrict
-        ? "imagegen: there is no terminal at which to confirm the wipe\n  help: add --yes\n"
-        : "warning: going on without a terminal to confirm the wipe; add --yes, which `imagegen: 0.4.0` demands\n"
-    )
-    return !isStrict
-  }
-
   static func warn(_ text: String) { say("warning: \(text)\n") }
 
   /// Writes talk; where stderr is closed nobody wants to hear it.

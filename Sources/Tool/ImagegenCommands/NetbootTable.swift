@@ -111,7 +111,7 @@ extension ToolTable {
       OptionSpec("reports", .one("LOG"), help: "the same as `boot reports`"),
       OptionSpec("follow", help: "the same as in `boot reports`"),
     ]
-    return (verbs + reports + arming).map { option in
+    return (verbs + reports + BootArmCommand.armingSpecs).map { option in
       var hidden = option
       hidden.isHidden = true
       return hidden

@@ -44,12 +44,15 @@ extension Session {
   nonisolated(nonsending) func withNodes(
     of part: FleetSelection.Part, verb: String? = nil, words: [String],
     decisions: [NextCommands.Decision] = [],
-    _ work: nonisolated(nonsending) (FleetDeployment) async throws(CommandFailure) -> Report
-  ) async throws(CommandFailure) -> Report {
+    _ work: nonisolated(nonsending) (FleetDeployment) async throws -> Report
+  ) async throws -> Report {
     try LabCommand.requireHosts(of: part)
     return try await FleetDeployment.with(
       part.context, out: out, secrets: secrets, jobs: jobs,
-      next: nextCommands(part, verb: verb, words: words, decisions: decisions), talk: rolloutTalk, work)
+      next: nextCommands(part, verb: verb, words: words, decisions: decisions), talk: rolloutTalk
+    ) { deployment throws(CommandFailure) in
+      do { return try await work(deployment) } catch { throw CommandFailure(error) }
+    }
   }
 }
 

@@ -38,7 +38,7 @@ extension ToolTable {
       ),
       OptionSpec(
         "start-anew", help: "after a real loss: list what a new secret store costs, ask, and create it"),
-      OptionSpec("yes", short: "y", help: "do not ask before --start-anew"),
+      .yes(help: "do not ask before --start-anew"),
     ] + authorityKeys
       // They may stand before a subcommand.
       + [valueFile, valueNode].map { OptionSpec($0.long, $0.value, help: $0.help, isHidden: true) },
@@ -69,8 +69,7 @@ extension ToolTable {
   static let secretName: String = "a secret of fleet.yaml; with several fleets, FLEET/NAME"
 
   static func spec(of action: SecretValueCommand.Action) -> CommandSpec {
-    let yes: OptionSpec = OptionSpec(
-      "yes", short: "y", help: "do not ask before replacing a key that encrypts data")
+    let yes: OptionSpec = .yes(help: "do not ask before replacing a key that encrypts data")
     // The parser would repeat a further operand, which may be the value.
     let name: OperandSpec = OperandSpec(
       "NAME", .oneOrMore,
@@ -103,39 +102,6 @@ extension ToolTable {
         ])
     }
   }
-
-  private static let secretsOnNodes: OperandSpec = OperandSpec(
-    "NAME", .oneOrMore, help: secretName + ", which --yes needs")
-  private static let onlyNode: OptionSpec = OptionSpec(
-    "node", .many("NODE"), help: "only this node; default: all of the fleet")
-
-  static let restoreSecret: CommandSpec = CommandSpec(
-    "restore", summary: "restore the previous value of a secret, on the nodes and in the secret store",
-    discussion:
-      "Keeps the releases, and sends the value in the steps of a rollout. At a terminal it asks for confirmation, which --yes skips.",
-    operands: [secretsOnNodes], options: [onlyNode] + RolloutOptions.of(.restoreSecrets),
-    examples: [
-      .init("imagegen secrets restore shop/db-password", "restore a password that was replaced by mistake")
-    ])
-
-  static let recoverSecret: CommandSpec = CommandSpec(
-    "recover", summary: "copy the value that the nodes run into the secret store",
-    discussion: "Changes no node. At a terminal it asks for confirmation, which --yes skips.",
-    operands: [secretsOnNodes], options: [onlyNode] + RolloutOptions.of(.recoverSecrets),
-    examples: [
-      .init(
-        "imagegen secrets recover shop/db-password", "get a password that this copy of the secret store lacks"
-      )
-    ])
-
-  static let adoptNodes: CommandSpec = CommandSpec(
-    "adopt",
-    summary: "after --start-anew: copy the nodes' secrets into the new secret store, and have them trust it",
-    discussion:
-      "Lists what that costs. At a terminal it then asks for confirmation, which --yes skips. No service restarts.",
-    operands: [OperandSpec("FLEET", .one, help: "the fleet")],
-    options: [onlyNode] + RolloutOptions.of(.adoptNodes),
-    examples: [.init("imagegen secrets adopt shop", "show what the nodes still have, and ask")])
 
   private static let storeOfFleet: OptionSpec = OptionSpec(
     "fleet", .one("FLEET"), help: "the fleet; default: the only one")

@@ -18,6 +18,8 @@ struct Session {
 
   @Indirect private(set) var arguments: ParsedArguments
   @Indirect private(set) var command: Command
+  /// The name of the command in messages and JSON documents.
+  private(set) var commandName: String
   let format: OutputFormat
   let jobs: Int
   private let color: Bool
@@ -27,6 +29,7 @@ struct Session {
 
   init(_ arguments: ParsedArguments) throws(CommandFailure) {
     self.arguments = arguments
+    commandName = arguments.verb
     keyring = Keyring(identity: arguments.value("identity"), variable: HostEnvironment.value)
     format = OutputFormat(rawValue: arguments.printedFormat ?? "text") ?? .text
     guard let command = Command.named(arguments.verb) else { throw .usage("no command `\(arguments.verb)`") }
@@ -73,6 +76,13 @@ struct Session {
     ProjectPlaces(project: project, profiles: profiles, secrets: place("secrets"), out: place("out"))
   }
   var isQuiet: Bool { arguments.flag("quiet") }
+
+  /// Returns a copy of this session whose results carry the name of another command.
+  func reporting(as commandName: String) -> Session {
+    var session = self
+    session.commandName = commandName
+    return session
+  }
 
   private func place(_ option: String) -> String {
     (arguments.flag(option) ? "" : project) + WorkingFolder.trimmed(arguments.value(option) ?? option)
@@ -125,7 +135,7 @@ struct Session {
     let format = other ?? format
     let map = Self.sources(sources, known: known)
     let text = DiagnosticRenderer.render(
-      report, command: arguments.verb, format: format, sources: map, color: color,
+      report, command: commandName, format: format, sources: map, color: color,
       isFitted: isFitted && HostTerminal.isTerminal(.standardError),
       rules: RuleCatalogue.all,
       version: ToolTable.version, summary: summary, members: members, groupsNodes: arguments.verb == "lint",

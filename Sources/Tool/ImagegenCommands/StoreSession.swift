@@ -136,10 +136,11 @@ struct StoreSession {
 
   /// Says what something costs, and returns if --yes or the person at the terminal accepts that.
   func confirm(_ costs: String, _ question: String) throws(CommandFailure) {
-    Console.say(costs + "\n")
-    guard !session.arguments.flag("yes"), !Console.agrees(question) else { return }
-    throw CommandFailure(
-      status: .findings, message: "nothing was changed", help: "add --yes if you accept this")
+    let confirmation = Confirmation(
+      question: question, consent: ConsentOptions(session.arguments), declinedStatus: .findings)
+    let decision = confirmation.request { Console.say(costs + "\n") }
+    guard case .stopped(let status) = decision else { return }
+    throw CommandFailure(status: status, message: "nothing was changed", help: "add --yes if you accept this")
   }
 
   /// A file or a pipe of the command line; `-` is standard input.

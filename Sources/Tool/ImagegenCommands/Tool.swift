@@ -34,12 +34,13 @@ public enum Tool {
       return ExitStatus.usage.rawValue
     case .run(let arguments):
       OfferedCommand.settle(beside: arguments)
-      do throws(CommandFailure) {
+      do {
         let session = try Session(arguments)
         if arguments.under != nil || Session.lab != nil { try LabCommand.admit(session) }
         return try await session.command.run(session)
       } catch {
-        return WrittenFailure(command: arguments.verb, error).tell(asJSON: arguments.printedFormat == "json")
+        let failure = WrittenFailure(command: arguments.verb, CommandFailure(error))
+        return failure.tell(asJSON: arguments.printedFormat == "json")
       }
     }
   }

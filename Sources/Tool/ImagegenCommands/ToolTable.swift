@@ -178,7 +178,7 @@ enum ToolTable {
     usage: "[NODE... | --all]", operands: [nodes],
     options: [
       OptionSpec("all", short: "a", help: "build all nodes of all fleets"), signatures,
-      RolloutOptions.rebuild,
+      .rebuild,
       OptionSpec(
         "extra-files",
         help:

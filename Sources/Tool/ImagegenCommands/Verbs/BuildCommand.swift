@@ -108,12 +108,12 @@ enum BuildCommand {
 
 extension BuildSettings {
   /// The arguments that `build` and `diff` share.
-  init(_ session: Session) {
+  init(_ session: Session, skipsBuildSteps: Bool = false) {
     self.init(
       secrets: session.secrets, out: session.out, signatures: session.arguments.value("signatures"),
       jobs: session.jobs)
-    let keepsRelease: Bool = [.sendSecrets, .restoreSecrets].contains(RolloutJob(session.arguments))
-    steps = keepsRelease ? .kept : session.arguments.flag("rebuild") ? .all : .outdated
+    steps = session.arguments.flag("rebuild") ? .all : .outdated
+    if skipsBuildSteps { steps = .kept }
     let isShown: Bool = !session.isQuiet
     tell = { if isShown { Console.say($0 + "\n") } }
   }

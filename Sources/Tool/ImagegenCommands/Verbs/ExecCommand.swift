@@ -12,16 +12,17 @@ enum ExecCommand {
   private static let form: String = "run `\(imagegen: .exec, "SERVICE", "[NODE]", "--", "COMMAND")`"
 
   /// - Returns: The exit status, which is any that the node's command gives.
-  nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> Int32 {
+  nonisolated(nonsending) static func run(_ session: Session) async throws -> Int32 {
     let (names, command): ([String], [String]) = try operands(session)
     guard let console = ServiceConsole(names[0], command: command) else {
-      throw .usage("`\(names[0])` is not a valid service name", help: "write SERVICE, or SERVICE@INSTANCE")
+      throw CommandFailure.usage(
+        "`\(names[0])` is not a valid service name", help: "write SERVICE, or SERVICE@INSTANCE")
     }
     let place: String? = names.count > 1 ? names[1] : try Session.lab?.requireUp()
     let selection: FleetSelection = try select(console.service, among: place, session)
     var status: Int32?
     let report: Report = try await session.withChosenNodes(of: selection, words: names + ["--"] + command) {
-      nodes throws(CommandFailure) in
+      nodes in
       let ended: Checked<Int32> = try await console.run(on: nodes[0], tell: session.tell)
       status = ended.value
       return ended.report

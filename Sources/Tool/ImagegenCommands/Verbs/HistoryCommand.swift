@@ -8,14 +8,13 @@ internal import Profiles
 
 /// `imagegen history`: what the nodes remember.
 enum HistoryCommand {
-  nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
+  nonisolated(nonsending) static func run(_ session: Session) async throws -> ExitStatus {
     let operands = try NodeOperands(session.arguments.operands, session.arguments)
     let selection = try operands.select(in: session.profiles, reading: .salvaging)
     var report = selection.report.errors
     var nodes: [JSONValue] = []
     for part in selection.parts where !selection.report.hasErrors {
-      let found = try await session.withReachableNodes(of: part, words: operands.words) {
-        deployment, _ throws(CommandFailure) in
+      let found = try await session.withReachableNodes(of: part, words: operands.words) { deployment, _ in
         let history = await FleetHistory(of: part.nodes, in: deployment)
         if session.format == .text { try Console.print(rows: history.text + TextTable.text(history.rows)) }
         nodes += history.values

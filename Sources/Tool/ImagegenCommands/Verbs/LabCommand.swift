@@ -48,19 +48,24 @@ enum LabCommand {
   }
 
   /// Returns only in the lab's network, and only for a command whose effects stay in the lab.
-  static func admit(_ session: Session) throws(CommandFailure) {
+  static func admit(_ session: Session) throws {
     let verb: String = session.arguments.verb
     if session.command.reach == .hardware { throw BMCSurvey.inLab }
     if session.command.reach == .outside {
-      throw .usage(
+      throw CommandFailure.usage(
         "`\(verb)` works on a boot server, which must not get the lab's keys, and a lab's hosts do not boot from the network",
         help: "to try a boot, see docs/machines/network-boot.md")
     }
     guard Session.lab == nil else { return }
     guard ["build", "deploy", "upgrade"].contains(verb) else { throw try enter(session.ownLab) }
     // A mistake in the command line must not wait for the build steps.
-    if verb != "build" { _ = try DeployOptions(session.arguments) }
-    try fetchAndBuild(session, offersPackages: verb != "build")
+    var skipsBuildSteps = false
+    if verb == "upgrade" { _ = try UpgradeCommand(session) }
+    if verb == "deploy" {
+      let rollout = try LegacyDeploySpelling.translate(session).command as? any RolloutCommand
+      skipsBuildSteps = rollout?.payload == .secrets
+    }
+    try fetchAndBuild(session, offersPackages: verb != "build", skipsBuildSteps: skipsBuildSteps)
     throw try enter(session.ownLab, words: GivenWords.all.filter { $0 != "--rebuild" })
   }
 
@@ -77,14 +82,17 @@ enum LabCommand {
   }
 
   /// Nothing can be fetched from inside the lab, not even by a build step. What is wrong in the profiles, the command says there.
-  private static func fetchAndBuild(_ session: Session, offersPackages: Bool) throws(CommandFailure) {
+  private static func fetchAndBuild(
+    _ session: Session, offersPackages: Bool, skipsBuildSteps: Bool = false
+  ) throws(CommandFailure) {
     let fleet: String = try session.ownLab.requireUp()
     guard
       let selection = try? FleetSelection(profiles: session.profiles, fleet: fleet, places: session.places),
       let part = selection.parts.first
     else { return }
     if offersPackages { try offerPackages(of: part, session) }
-    let report: Report = try BuildSteps(part: part, settings: BuildSettings(session)).run()
+    let settings = BuildSettings(session, skipsBuildSteps: skipsBuildSteps)
+    let report: Report = try BuildSteps(part: part, settings: settings).run()
     guard report.hasErrors else {
       // The report belongs to the command in the lab.
       for warning in report.diagnostics { Console.say("warning: \(warning.message)\n") }

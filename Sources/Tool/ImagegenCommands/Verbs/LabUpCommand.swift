@@ -26,7 +26,7 @@ enum LabUpCommand {
       lab, fleet: fleet, nodes: nodes, chosen: part.nodes, profiles: profiles,
       preinstalled: try self.packages("preinstall", arguments), tell: session.tell)
     (start.latency, start.packages) = (latency, packages)
-    start.mirror = try arguments.mirror()
+    start.mirror = try SystemOptions(arguments).resolveMirror()
     if let revision = arguments.value("from") {
       try EarlierCommit(revision, fleet: "\(fleet.name.value)", profiles: profiles).deploy(
         part.isWhole ? ["\(fleet.name.value)"] : part.nodes.map(\.description), out: session.out,

@@ -8,15 +8,14 @@ internal import Synchronization
 
 /// `imagegen logs`: the journals of running nodes.
 enum LogsCommand {
-  nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
+  nonisolated(nonsending) static func run(_ session: Session) async throws -> ExitStatus {
     let options = try LogsOptions(session)
     let (choice, registry) = (options.choice, options.selection.registry)
     // A document needs an end, so `--follow` gives a line for each entry, and its findings as text.
     let isDocument = session.format == .json && !choice.follows
     let isText = session.format == .text
     let collected = Mutex<[JSONValue]>([])
-    let report = try await session.withChosenNodes(of: options.selection, words: options.words) {
-      nodes throws(CommandFailure) in
+    let report = try await session.withChosenNodes(of: options.selection, words: options.words) { nodes in
       let width = nodes.map(\.label.count).max() ?? 0
       let journal = try FleetJournal(of: nodes, choice) { entries throws(CommandFailure) in
         if isDocument {

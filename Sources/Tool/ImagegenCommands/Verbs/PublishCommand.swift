@@ -1,6 +1,5 @@
 internal import CommandLineKit
 internal import Diagnostics
-internal import DiskGuard
 internal import Encodings
 internal import FleetModel
 internal import NetbootEmission
@@ -8,37 +7,32 @@ internal import NetbootPublishing
 
 /// `imagegen publish` and `imagegen boot`: boot artifacts into a boot server's root, and what its machines boot next.
 enum PublishCommand {
-  nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
+  nonisolated(nonsending) static func run(_ session: Session) async throws -> ExitStatus {
     let options = try PublishOptions(session)
     session.note(options.notes)
     let location: RootLocation = try RootLocation(options.root)
     if let warning = location.warning { Console.warn(warning) }
-    guard let action = options.action else { return try await publish(session, options, to: location) }
-    try await BootCommand.run(action, on: options.nodes, at: location, session)
-    return .done
-  }
-
-  private nonisolated(nonsending) static func publish(
-    _ session: Session, _ options: PublishOptions, to location: RootLocation
-  ) async throws(CommandFailure) -> ExitStatus {
+    if let action = options.action {
+      try await BootCommand.run(action, on: options.nodes, at: location, session)
+      return .done
+    }
     if options.dhcp == .proxy {
       session.tell("note: with --dhcp proxy, firmware can boot over PXE but not over HTTP")
     }
-    var request = try options.request(session)
+    if options.isArming {
+      return try await BootArmCommand(session.arguments, publishing: options).run(at: location, in: session)
+    }
+    return try await publish(options.request(session), options: options, to: location, in: session)
+  }
+
+  /// Writes a new generation of a PXE directory, and prints the result and the next steps.
+  nonisolated(nonsending) static func publish(
+    _ request: PublishRequest, options: PublishOptions, to location: RootLocation, in session: Session
+  ) async throws -> ExitStatus {
+    var request = request
     try request.discover(session.arguments.values("discover"))
     request.tell = { session.tell($0) }
     request.warn = { Console.warn($0) }
-    request.confirm = { [isAnswered = options.isAnswered] machines in
-      Console.say(table(machines))
-      if !session.arguments.flag("expires"), machines.contains(where: { $0.expiry == nil }) {
-        Console.warn(
-          "the pending installation never expires; add --expires 1d, which is the default from `imagegen: 0.4.0`"
-        )
-      }
-      return Console.agreesToWipe(
-        "Wipe \(machines.count == 1 ? "this machine" : "these \(machines.count) machines")?",
-        isAnswered: isAnswered, isStrict: machines.contains(where: \.isStrict))
-    }
     let published = try await Publication(request, to: location)
     for note in published.notes + (published.outcome?.notes ?? []) { session.tell("  note: \(note)") }
     published.outcome?.warnings.forEach(Console.warn)
@@ -66,7 +60,7 @@ enum PublishCommand {
         help: "set `outputs+: [netboot]` in a node's profile")
     }
     if options.isTrial {
-      if !published.armed.isEmpty { Console.say(table(published.armed)) }
+      if !published.armed.isEmpty { Console.say(BootArmCommand.planText(for: published.armed)) }
       session.tell("would publish \(outcome.summary) in \(options.root)")
     } else if let generation = outcome.generation {
       session.tell("published \(outcome.summary) in \(options.root): generation \(generation)")
@@ -121,40 +115,5 @@ enum PublishCommand {
       }
     }
     return steps
-  }
-
-  /// What may be wiped.
-  private static func table(_ machines: [ArmedMachine]) -> String {
-    var text = "These disks may be wiped, once:\n"
-    for machine in machines {
-      for ordered in machine.disks {
-        let (disk, bytes) = (ordered.disk, ordered.disk.size.value.bytes)
-        let serial = disk.expectedSerial.map { "serial \($0)" } ?? "any serial number"
-        // A disko file of the user's does not say how large its disks are.
-        let size = bytes == 0 ? "any size" : bytes < 1 << 30 ? "\(bytes >> 20) MiB" : "\(bytes >> 30) GiB"
-        let cells: [String] = [
-          machine.name, disk.statedDevice?.description ?? "", serial, size,
-          machine.wasInstalled ? "installed" : "", ordered.remark,
-        ]
-        text += cells.filter { !$0.isEmpty }.map { "  " + $0 }.joined() + "\n"
-      }
-      if machine.disks.isEmpty { text += "  \(machine.name)  no disk in its profile: nothing is wiped\n" }
-    }
-    let installed: [String] = machines.filter(\.wasInstalled).map(\.name)
-    if !installed.isEmpty {
-      text +=
-        "These are installed already, and will lose their system: \(installed.joined(separator: ", "))\n"
-    }
-    let unattended = machines.filter(\.installsItself).map(\.name)
-    if !unattended.isEmpty {
-      text += "Debian is installed without further confirmation on: \(unattended.joined(separator: ", "))\n"
-    }
-    let lasting: [String] = machines.filter { $0.expiry == nil }.map(\.name)
-    if let expiry = machines.compactMap(\.expiry).first {
-      text +=
-        "Armed until \(Timestamp(secondsSince1970: expiry).text). After that, no disk is wiped without confirmation.\n"
-      if !lasting.isEmpty { text += "Armed without expiry: \(lasting.joined(separator: ", "))\n" }
-    }
-    return text
   }
 }

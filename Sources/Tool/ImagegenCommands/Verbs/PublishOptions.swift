@@ -1,7 +1,6 @@
 internal import CommandLineKit
 internal import DebianInstallation
 internal import Diagnostics
-internal import DiskGuard
 internal import Encodings
 internal import FleetModel
 internal import NetbootEmission
@@ -26,11 +25,9 @@ struct PublishOptions {
   let root: String
   let nodes: [String]
   private let isAll: Bool
-  private let isArming: Bool
+  let isArming: Bool
   let action: Action?
   let dhcp: DHCPMode?
-  /// Whether --yes answers what a terminal would be asked.
-  let isAnswered: Bool
   let isTrial: Bool
   /// What was given and has no effect.
   private(set) var notes: [String] = []
@@ -59,7 +56,7 @@ struct PublishOptions {
     }
     action = actions.first?.action
     dhcp = arguments.value("dhcp").flatMap(DHCPMode.init)
-    (isAnswered, isTrial) = (arguments.flag("yes"), arguments.flag("dry-run"))
+    isTrial = arguments.flag("dry-run")
     guard let word = actions.first?.word else {
       try checkPublishing()
       return
@@ -168,14 +165,11 @@ struct PublishOptions {
 
   func request(_ session: Session) throws(CommandFailure) -> PublishRequest {
     var request = try PublishRequest(session, root: root)
-    (request.dhcp, request.interrupted) = (dhcp, arguments.values("interrupt"))
+    request.dhcp = dhcp
     request.isUnified = arguments.flag("uki")
     request.signingKey = arguments.value("sign-key")
     request.signingCertificate = arguments.value("sign-cert")
-    request.isArming = isArming
-    request.armsInstalled = arguments.flag("again")
-    request.rootOptions = try arguments.rootOptions()
-    request.wipe = try arguments.wipeRequest(expires: nil)
+    request.rootOptions = try SystemOptions(arguments).loadRootOptions()
     request.isTrial = isTrial
     request.requiresProof = arguments.flag("require-proof")
     return request

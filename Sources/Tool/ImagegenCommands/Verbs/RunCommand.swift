@@ -9,13 +9,14 @@ internal import Profiles
 
 /// `imagegen run`: a task of a service, or a command, on running nodes.
 enum RunCommand {
-  nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
+  nonisolated(nonsending) static func run(_ session: Session) async throws -> ExitStatus {
     let arguments = session.arguments
     let (names, task) = operands(arguments)
     let nodes = try NodeOperands(names, arguments)
     // An unset shell variable must not mean all nodes.
     guard !nodes.isImplied else {
-      throw .usage("run needs a node, a fleet or --all", help: "run `imagegen list` to see them")
+      throw CommandFailure.usage(
+        "run needs a node, a fleet or --all", help: "run `imagegen list` to see them")
     }
     let request = try request(task, arguments)
     let selection = try select(nodes, session)
@@ -26,8 +27,7 @@ enum RunCommand {
       arguments.words(of: "command") + place + task.prefix(1) + (task.count > 1 ? ["--"] : [])
       + task.dropFirst()
     var results: [(label: String, ran: Checked<HostProgram.Result>)] = []
-    let report = try await session.withChosenNodes(of: selection, words: words) {
-      nodes throws(CommandFailure) in
+    let report = try await session.withChosenNodes(of: selection, words: words) { nodes in
       results = try await request.run(
         on: nodes, output: session.format != .text ? .collected : isSingle ? .unchanged : .labelled)
       return results.reduce(into: Report()) { $0.merge($1.ran.report) }

@@ -20,7 +20,7 @@ struct SecretNameCommand {
       OperandSpec("NAME", .one, help: ToolTable.secretName), OperandSpec("NEW", .one, help: "its new name"),
     ],
     options: [
-      OptionSpec("yes", short: "y", help: "do not ask before replacing a value that NEW has already")
+      .yes(help: "do not ask before replacing a value that NEW has already")
     ],
     examples: [.init("imagegen secrets rename shop/data data-key", "rename a key without changing it")])
 
@@ -32,7 +32,7 @@ struct SecretNameCommand {
       replaced-TIME.NAME.
       """,
     operands: [OperandSpec("NAME", .one, help: ToolTable.secretName)],
-    options: [OptionSpec("yes", short: "y", help: "do not ask before removing a key that encrypts data")],
+    options: [.yes(help: "do not ask before removing a key that encrypts data")],
     examples: [.init("imagegen secrets remove shop/old-token", "delete a token that no service uses")])
 
   private let session: Session

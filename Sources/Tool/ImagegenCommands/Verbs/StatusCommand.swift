@@ -10,14 +10,14 @@ internal import Profiles
 
 /// `imagegen status`: what the nodes of a fleet run.
 enum StatusCommand {
-  nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
+  nonisolated(nonsending) static func run(_ session: Session) async throws -> ExitStatus {
     let operands = session.arguments.operands
     let selection = try NodeOperands.fleet(
       session.arguments, in: session.profiles, places: session.places, takesNode: true, reading: .salvaging)
     var report = selection.report.errors
     var members: [JSONValue.Member] = []
     if let part = selection.parts.first, !report.hasErrors {
-      report = try await session.withNodes(of: part, words: operands) { deployment throws(CommandFailure) in
+      report = try await session.withNodes(of: part, words: operands) { deployment in
         let overview = await FleetOverview(
           asking: deployment, about: part.isByName ? Set(part.nodes) : nil, now: HostClock.secondsSince1970)
         if session.format == .text { try Console.print(rows: overview.text + TextTable.text(overview.rows)) }

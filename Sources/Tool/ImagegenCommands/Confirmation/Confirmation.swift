@@ -1,0 +1,80 @@
+internal import Diagnostics
+internal import Host
+
+/// The step in which an operator sees a plan and accepts or declines it. Every command with `--yes` uses it.
+struct Confirmation {
+  enum Decision {
+    case accepted
+    /// The plan was declined, or this is a dry run. The command ends with this status unless it has errors.
+    case stopped(ExitStatus)
+    /// The plan was accepted, but these errors arose while the question was open.
+    case outdated(Report)
+
+    var isAccepted: Bool {
+      if case .accepted = self { true } else { false }
+    }
+
+    /// The errors that make the plan outdated, if any.
+    var errors: Report {
+      if case .outdated(let report) = self { report } else { Report() }
+    }
+  }
+
+  /// The behaviour when `--yes` is missing and nobody can be asked.
+  enum UnattendedPolicy {
+    case decline
+    /// Declines a wipe with an error if the fleet's version requires `--yes`, and otherwise accepts it with a warning.
+    case wipe(requiresYes: Bool)
+  }
+
+  let question: String
+  let consent: ConsentOptions
+  /// The exit status of a plan that is not accepted. A dry run always succeeds.
+  var declinedStatus: ExitStatus = .done
+  var whenUnattended: UnattendedPolicy = .decline
+  /// Whether a Ctrl-C that the program has caught counts as "no".
+  var declinesAfterInterruption: Bool = false
+
+  /// Shows a plan and decides whether it is executed, asking the operator unless the options answer the question.
+  func request(showingPlan showPlan: () throws -> Void) rethrows -> Decision {
+    try showPlan()
+    if consent.isDryRun { return .stopped(.done) }
+    if consent.assumesYes { return .accepted }
+    let isAccepted = consent.isInteractive ? askOperator() : applyUnattendedPolicy()
+    return isAccepted ? .accepted : .stopped(declinedStatus)
+  }
+
+  /// Shows a plan, asks for confirmation, and checks that the plan still holds after the wait for an answer.
+  ///
+  /// - Parameter recheck: Returns errors if the machines have changed. It runs only after a person has accepted.
+  nonisolated(nonsending) func request(
+    showingPlan showPlan: () throws -> Void, recheck: nonisolated(nonsending) () async throws -> Report
+  ) async throws -> Decision {
+    let decision = try request(showingPlan: showPlan)
+    guard decision.isAccepted, !consent.assumesYes else { return decision }
+    let report = try await recheck()
+    return report.hasErrors ? .outdated(report) : .accepted
+  }
+
+  private var isInterrupted: Bool { declinesAfterInterruption && HostInterruption.isWanted }
+
+  /// Asks the question at the terminal, and returns whether the answer is yes.
+  private func askOperator() -> Bool {
+    !isInterrupted && Console.agrees(question) && !isInterrupted
+  }
+
+  /// Logs the policy's error or warning, and returns whether the plan is executed without an answer.
+  private func applyUnattendedPolicy() -> Bool {
+    switch whenUnattended {
+    case .decline:
+      return false
+    case .wipe(requiresYes: true):
+      Console.say("imagegen: there is no terminal at which to confirm the wipe\n  help: add --yes\n")
+      return false
+    case .wipe(requiresYes: false):
+      Console.warn(
+        "going on without a terminal to confirm the wipe; add --yes, which `imagegen: 0.4.0` demands")
+      return true
+    }
+  }
+}

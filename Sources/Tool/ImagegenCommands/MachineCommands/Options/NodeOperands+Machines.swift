@@ -1,0 +1,14 @@
+internal import Pipeline
+internal import Profiles
+
+extension NodeOperands {
+  /// Loads the fleets of these nodes from the session's project.
+  func loadFleets(in session: Session, reading: ProfileReading = .strict) throws -> FleetSelection {
+    try select(in: session.profiles, places: session.places, reading: reading)
+  }
+
+  /// Returns the arguments that select the same nodes again. They name an implied fleet, as `--yes` requires that.
+  func repeatedArguments(for part: FleetSelection.Part) -> [String] {
+    isImplied ? [part.fleetName] : words
+  }
+}

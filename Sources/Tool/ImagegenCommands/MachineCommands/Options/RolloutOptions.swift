@@ -1,0 +1,152 @@
+internal import CommandLineKit
+internal import Deployment
+internal import Diagnostics
+internal import FleetModel
+internal import Pipeline
+
+/// The options that shape the steps of a rollout. An option that a command does not declare keeps its default.
+struct RolloutOptions {
+  /// Returns the declarations of these options, except for `--replace-key`, in the order of the help.
+  static func specs(includingOffline: Bool) -> [OptionSpec] {
+    var specs: [OptionSpec] = [
+      OptionSpec("canary", .one("NODE"), help: "change this node first"),
+      OptionSpec(
+        "at-once", .one("N|P%"),
+        help:
+          "maximum number of nodes of one service that restart together; default: rollout.at-once of the fleet, or a third"
+      ),
+      .without, .interrupt,
+      OptionSpec(
+        "together", .many("GROUP"),
+        help: "update all voters of this group in one step, for changes that old and new nodes cannot share"),
+      OptionSpec("skip", .many("RULE"), help: "skip a check on the nodes, such as ND041"),
+      .pin,
+    ]
+    if includingOffline {
+      specs.append(OptionSpec("offline", help: "plan without asking the nodes, from what was built last"))
+    }
+    return specs + [
+      OptionSpec(
+        "allow-failed", .many("UNIT"), help: "keep a release under which this unit fails or keeps restarting"),
+      OptionSpec(
+        "reboot", .choice(["never", "needed", "always"]), standard: "never",
+        help:
+          "reboot the nodes, in the same order; needed: those with a new kernel, /run/reboot-required or an inhibited switch"
+      ),
+      OptionSpec(
+        "confirm-within", .one("TIME"),
+        help:
+          "time for a node to become ready before it rolls back; default: the longest start timeout plus 30s, at least 2min"
+      ),
+    ]
+  }
+
+  private static let confirmationTimeoutRange: ClosedRange<Int> = 15...86_400
+  private static let decisionOptions: [String] = [
+    "without", "interrupt", "together", "at-once", "skip", "allow-failed", "reboot", "confirm-within",
+  ]
+
+  private let excludedNodes: [String]
+  private let interruptedGroups: [String]
+  private var groupsUpdatedTogether: [String] = []
+  private var canary: String?
+  private var atOnce: AtOnce?
+  private var skippedRules: [String] = []
+  private var unitsAllowedToFail: [String] = []
+  private var reboot: DeploymentChoices.Reboot = .never
+  private var confirmationTimeoutInSeconds: Int?
+  private(set) var pins: [HostKeyPin] = []
+  private(set) var replacedKeys: [String] = []
+  /// The options that also hold for the next rollout, and that every offered rollout therefore repeats.
+  let decisions: [NextCommands.Decision]
+  /// The options that only a repetition of the same command needs.
+  private(set) var repeatedArguments: [String] = []
+
+  /// The `--without` options, which are the only decisions that apply to a command without steps.
+  var exclusions: [NextCommands.Decision] { excludedNodes.map { ("without", $0) } }
+
+  init(excludedNodes: [String] = [], interruptedGroups: [String] = []) {
+    self.excludedNodes = excludedNodes
+    self.interruptedGroups = interruptedGroups
+    decisions = excludedNodes.map { ("without", $0) } + interruptedGroups.map { ("interrupt", $0) }
+  }
+
+  init(_ arguments: ParsedArguments) throws {
+    excludedNodes = arguments.values("without")
+    interruptedGroups = arguments.values("interrupt")
+    decisions = Self.decisionOptions.filter(arguments.flag).flatMap { option in
+      arguments.values(option).map { (option: option, value: $0) }
+    }
+    groupsUpdatedTogether = arguments.values("together")
+    canary = arguments.value("canary")
+    if let canary, excludedNodes.contains(canary) {
+      throw CommandFailure.usage("--canary and --without both name \(canary)", help: "remove one of them")
+    }
+    skippedRules = arguments.values("skip")
+    try skippedRules.forEach(Self.requireSkippableRule)
+    pins = try HostKeyPin.parseAll(in: arguments)
+    atOnce = try arguments.parseAtOnce()
+    confirmationTimeoutInSeconds = try arguments.value("confirm-within").map(Self.parseConfirmationTimeout)
+    unitsAllowedToFail = arguments.values("allow-failed")
+    reboot = arguments.value("reboot").flatMap(DeploymentChoices.Reboot.init) ?? .never
+    replacedKeys = arguments.values("replace-key")
+    repeatedArguments = arguments.words(of: "canary", "replace-key")
+  }
+
+  /// Throws a usage error if an option names a node, a group or a secret while several fleets are selected.
+  ///
+  /// Such a name belongs to one fleet, so the second fleet would reject it after the first has changed.
+  func validate(for selection: FleetSelection) throws {
+    if canary != nil { try selection.requireOneFleet(for: "--canary") }
+    if !excludedNodes.isEmpty { try selection.requireOneFleet(for: "--without") }
+    if !interruptedGroups.isEmpty { try selection.requireOneFleet(for: "--interrupt") }
+    if !groupsUpdatedTogether.isEmpty { try selection.requireOneFleet(for: "--together") }
+    if !pins.isEmpty { try selection.requireOneFleet(for: "--pin") }
+    if !replacedKeys.isEmpty { try selection.requireOneFleet(for: "--replace-key") }
+  }
+
+  /// Looks up the names in these options in a fleet, and returns the settings from which its plan is made.
+  ///
+  /// - Parameter configure: Adds the settings that are specific to the command.
+  func resolve(
+    for nodes: [Name], in deployment: FleetDeployment, jobs: Int,
+    configure: (inout DeploymentChoices) throws -> Void = { _ in }
+  ) throws -> DeploymentChoices {
+    let fleet = deployment.fleet
+    var settings = DeploymentChoices()
+    settings.secrets.replacedKeys = try fleet.resolveSecrets(replacedKeys)
+    try configure(&settings)
+    settings.without = Set(try excludedNodes.map { try deployment.node($0).name })
+    settings.nodes = Set(nodes).subtracting(settings.without)
+    settings.canary = try canary.map { try deployment.node($0).name }
+    settings.interrupted = try fleet.resolveGroups(interruptedGroups + groupsUpdatedTogether)
+    settings.together = try fleet.resolveGroups(groupsUpdatedTogether)
+    settings.atOnce = atOnce ?? fleet.atOnce?.value
+    settings.jobs = jobs
+    settings.skipped = skippedRules
+    settings.allowedFailures = Set(try unitsAllowedToFail.map { try deployment.waivableUnit($0) })
+    settings.reboot = reboot
+    settings.confirmWithin = confirmationTimeoutInSeconds
+    return settings
+  }
+
+  /// Throws a usage error unless `--skip` accepts this rule code.
+  private static func requireSkippableRule(_ code: String) throws {
+    let isNodeRule = code.hasPrefix("ND") && Int(code.dropFirst(2)) != nil
+    guard isNodeRule || DeploymentChoices.ownWaivers.contains(code) else {
+      throw CommandFailure.usage(
+        "--skip needs a rule of the nodes such as ND041, not \(code)", help: "use the code of a refusal")
+    }
+  }
+
+  /// Returns the value of `--confirm-within` in seconds.
+  private static func parseConfirmationTimeout(_ text: String) throws -> Int {
+    guard let seconds = Int(text) ?? TimeSpan(text).map({ $0.milliseconds / 1000 }),
+      confirmationTimeoutRange.contains(seconds)
+    else {
+      throw CommandFailure.usage(
+        "--confirm-within needs a time from 15s to 24h, not \(text)", help: "use, for example: 5min")
+    }
+    return seconds
+  }
+}

@@ -1,0 +1,32 @@
+internal import CommandLineKit
+internal import DiskGuard
+
+/// The options that say which disks an installation may wipe, and for how long: `--wipe` and `--expires`.
+struct WipeOptions {
+  /// Returns the declarations of both options.
+  ///
+  /// - Parameter helpPrefix: The start of each help text, such as `with --format iso: `.
+  static func specs(helpPrefix: String = "", defaultExpiry: String) -> [OptionSpec] {
+    [
+      OptionSpec(
+        "wipe", .many("DISK"),
+        help: helpPrefix
+          + "format this additional disk even if it is not blank; its name, serial number or device"),
+      OptionSpec(
+        "expires", .one("TIME"),
+        help: helpPrefix
+          + "how long the machine wipes without asking at its console, or never; default: \(defaultExpiry)"),
+    ]
+  }
+
+  let disks: [String]
+  let expiry: String?
+
+  init(_ arguments: ParsedArguments, defaultExpiry: String? = nil) {
+    disks = arguments.values("wipe")
+    expiry = arguments.value("expires") ?? defaultExpiry
+  }
+
+  /// Validates the options and returns them as a request to wipe disks.
+  func makeRequest() throws -> WipeRequest { try WipeRequest(wipe: disks, expires: expiry) }
+}

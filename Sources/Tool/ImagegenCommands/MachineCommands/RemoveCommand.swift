@@ -1,0 +1,83 @@
+internal import CommandLineKit
+internal import Deployment
+internal import Diagnostics
+internal import FleetModel
+internal import Pipeline
+internal import Profiles
+
+/// `imagegen remove` takes a node out of its clusters and uninstalls its release.
+struct RemoveCommand: MachineCommand {
+  static let spec: CommandSpec = .init(
+    "remove", summary: "remove a node from its clusters, and uninstall its release",
+    discussion: """
+      Runs each cluster's remove-member task on another voter. Then it stops the node's services, and takes its releases, \
+      secrets, logins and firewall off the host. The host's former files return; data, accounts and packages stay. \
+      Refuses if a group would lose its majority, or if the node has a secret that the secret store lacks. Shows its plan; at a \
+      terminal it then asks for confirmation, which --yes skips.
+      """,
+    operands: [OperandSpec("NODE", .one, help: "node name, or FLEET/NODE")],
+    options: PlanOptions.specs + [
+      .pin,
+      OptionSpec(
+        "discard-secret", .many("NAME"),
+        help: "delete this secret from the node although the secret store lacks its value"),
+    ],
+    examples: [.init("imagegen remove etcd/node02", "show how node02 would leave, and ask")])
+
+  private let nodeName: String
+  private let nodes: NodeOperands
+  private let scope: MemberRemoval.Scope
+  private let consent: ConsentOptions
+  private let pins: [HostKeyPin]
+
+  init(_ session: Session) throws {
+    let arguments = session.arguments
+    nodeName = arguments.operands[0]
+    nodes = try NodeOperands(arguments.operands, arguments, takesFleets: false)
+    scope = .host(discarding: arguments.values("discard-secret"))
+    consent = try PlanOptions(session).consent
+    pins = try HostKeyPin.parseAll(in: arguments)
+  }
+
+  /// Creates the command for `deploy --remove`, which leaves the release on the host and never asks.
+  init(_ session: Session, removingFromClusters nodeName: String, among nodes: NodeOperands) throws {
+    self.nodeName = nodeName
+    self.nodes = nodes
+    scope = .clusters
+    consent = try PlanOptions(session, mayAsk: false).consent
+    pins = try HostKeyPin.parseAll(in: session.arguments)
+  }
+
+  nonisolated(nonsending) func run(in session: Session) async throws -> ExitStatus {
+    var selection = try nodes.loadFleets(in: session)
+    if case .clusters = scope { selection = try selection.having(.members) }
+    try selection.requireOneFleet(for: pins.isEmpty ? session.commandName : "--pin")
+    let runner = try FleetRunner(session: session, selection: selection, consent: consent, pins: pins)
+    if let part = selection.parts.first {
+      try await runner.withDeployment(of: part, offering: repeatedCommand(for: part)) { deployment in
+        let node = try deployment.node(nodeName)
+        guard part.nodes.contains(node.name) else {
+          throw CommandFailure.usage(
+            "--remove names \(nodeName), and the operands do not",
+            help: "run `\(imagegen: .remove, nodeName)`")
+        }
+        return try await runner.runRemoval(in: deployment) {
+          try await MemberRemoval(of: node, from: deployment, scope)
+        }
+      }
+    }
+    return try runner.printResult()
+  }
+
+  /// Returns the command line that makes the same plan again. It keeps `deploy --remove`, as `remove` would do more.
+  private func repeatedCommand(for part: FleetSelection.Part) -> RepeatedCommand {
+    let node = part.context.fleet.qualifiedName(nodeName)
+    switch scope {
+    case .clusters:
+      return RepeatedCommand(verb: .deploy, arguments: [node, "--remove", node])
+    case .host(let discardedSecrets):
+      return RepeatedCommand(
+        verb: .remove, arguments: [node] + discardedSecrets.flatMap { ["--discard-secret", $0] })
+    }
+  }
+}

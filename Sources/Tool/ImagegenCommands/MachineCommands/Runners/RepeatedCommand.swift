@@ -1,0 +1,11 @@
+internal import Deployment
+internal import Diagnostics
+
+/// The command line that makes the same plan again. Messages offer it, always in its current spelling.
+struct RepeatedCommand {
+  let verb: OfferedCommand.Verb
+  /// The operands and options, without `--yes` and the decisions.
+  let arguments: [String]
+  /// The options that other offered commands for this fleet need as well.
+  var decisions: [NextCommands.Decision] = []
+}

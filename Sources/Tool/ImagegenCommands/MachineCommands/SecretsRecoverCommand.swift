@@ -1,0 +1,50 @@
+internal import CommandLineKit
+internal import Deployment
+internal import Diagnostics
+internal import FleetModel
+internal import Pipeline
+
+/// `imagegen secrets recover` copies the values that the nodes use into the secret store.
+struct SecretsRecoverCommand: MachineCommand {
+  static let spec: CommandSpec = .init(
+    "recover", summary: "copy the value that the nodes run into the secret store",
+    discussion: "Changes no node. At a terminal it asks for confirmation, which --yes skips.",
+    operands: [SecretOperands.spec], options: [.onlyNode] + PlanOptions.specs + [.without, .pin],
+    examples: [
+      .init(
+        "imagegen secrets recover shop/db-password", "get a password that this copy of the secret store lacks"
+      )
+    ])
+
+  private let secrets: SecretOperands
+  private let consent: ConsentOptions
+  private let rollout: RolloutOptions
+
+  init(_ session: Session) throws {
+    try self.init(session, secrets: SecretOperands(session.arguments), mayAsk: true)
+  }
+
+  init(_ session: Session, secrets: SecretOperands, mayAsk: Bool) throws {
+    self.secrets = secrets
+    consent = try PlanOptions(session, mayAsk: mayAsk).consent
+    rollout = try RolloutOptions(session.arguments)
+  }
+
+  nonisolated(nonsending) func run(in session: Session) async throws -> ExitStatus {
+    let selection = try secrets.nodes.loadFleets(in: session).having(.secrets)
+    try rollout.validate(for: selection)
+    try selection.requireOneFleet(for: "secrets recover")
+    let runner = try FleetRunner(session: session, selection: selection, consent: consent, pins: rollout.pins)
+    if let part = selection.parts.first {
+      let command = RepeatedCommand(
+        verb: .secretsRecover, arguments: secrets.repeatedArguments(for: part), decisions: rollout.exclusions)
+      try await runner.withDeployment(of: part, offering: command) { deployment in
+        let settings = try rollout.resolve(for: part.nodes, in: deployment, jobs: session.jobs) { settings in
+          settings.secrets.recovered = try deployment.fleet.resolveSecrets(secrets.names)
+        }
+        return try await runner.recoverSecrets(from: deployment, settings: settings)
+      }
+    }
+    return try runner.printResult()
+  }
+}

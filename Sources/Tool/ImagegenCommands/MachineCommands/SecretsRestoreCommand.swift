@@ -1,0 +1,58 @@
+internal import CommandLineKit
+internal import Deployment
+internal import Diagnostics
+internal import FleetModel
+internal import Pipeline
+
+/// `imagegen secrets restore` brings back the previous values of secrets, on the nodes and in the secret store.
+struct SecretsRestoreCommand: RolloutCommand {
+  static let spec: CommandSpec = .init(
+    "restore", summary: "restore the previous value of a secret, on the nodes and in the secret store",
+    discussion:
+      "Keeps the releases, and sends the value in the steps of a rollout. At a terminal it asks for confirmation, which --yes skips.",
+    operands: [SecretOperands.spec],
+    options: [.onlyNode] + PlanOptions.specs + RolloutOptions.specs(includingOffline: false) + [.replaceKey],
+    examples: [
+      .init("imagegen secrets restore shop/db-password", "restore a password that was replaced by mistake")
+    ])
+
+  private let secrets: SecretOperands
+  let planning: PlanOptions
+  let rollout: RolloutOptions
+  let payload: RolloutPayload = .secrets
+
+  init(_ session: Session) throws {
+    try self.init(session, secrets: SecretOperands(session.arguments))
+  }
+
+  init(_ session: Session, secrets: SecretOperands) throws {
+    self.secrets = secrets
+    planning = try PlanOptions(session)
+    rollout = try RolloutOptions(session.arguments)
+  }
+
+  nonisolated(nonsending) func run(in session: Session) async throws -> ExitStatus {
+    try await RolloutRunner.run(self, in: session).printResult()
+  }
+
+  /// Loads the fleets that the operands name, and throws if the options do not suit them.
+  func selectFleets(in session: Session) throws -> FleetSelection {
+    let selection = try secrets.nodes.loadFleets(in: session).having(.secrets)
+    try rollout.validate(for: selection)
+    try selection.requireOneFleet(for: "secrets restore")
+    return selection
+  }
+
+  /// Returns the command line that makes the same plan for one fleet again.
+  func repeatedCommand(for part: FleetSelection.Part) -> RepeatedCommand {
+    RepeatedCommand(
+      verb: .secretsRestore, arguments: secrets.repeatedArguments(for: part) + rollout.repeatedArguments,
+      decisions: rollout.decisions)
+  }
+
+  /// Sets the previous values of the secrets as the rollout's goal, or throws if the fleet lacks one of the secrets.
+  func configure(_ settings: inout DeploymentChoices, for deployment: FleetDeployment) throws {
+    settings.goal = .secrets
+    settings.secrets.restored = try deployment.fleet.resolveSecrets(secrets.names)
+  }
+}
