@@ -291,13 +291,36 @@ let package = Package(
       "Rollout/NodeConnections", ["Bundles", "Diagnostics", "Digests", "Encodings", "Host", "ScriptProbes"],
       resources: true),
     module(
+      "Rollout/FleetAccess",
+      [
+        "BringUp", "BundleEmission", "Bundles", "Diagnostics", "Digests", "DiskPlanning", "Encodings",
+        "FleetModel", "Host", "NodeConnections", "NodeUnits", "Pipeline", "Profiles", "RolloutPlanning",
+        "ScriptProbes", "SecretGeneration", "SecretStore", "SystemdUnits",
+      ]),
+    module(
+      "Rollout/FleetStatus",
+      [
+        "Bundles", "Diagnostics", "DiskPlanning", "Encodings", "FleetAccess", "FleetModel", "NodeConnections",
+        "NodeUnits", "RolloutPlanning", "SecretGeneration", "SecretKeeping", "SecretStore",
+      ]),
+    module(
+      "Rollout/RemoteCommands",
+      [
+        "Diagnostics", "Encodings", "FleetAccess", "FleetModel", "Host", "NodeConnections", "NodeUnits",
+        "Profiles", "RolloutPlanning",
+      ]),
+    module(
+      "Rollout/DiskRepair",
+      [
+        "Diagnostics", "DiskPlanning", "Encodings", "FleetAccess", "FleetModel", "NodeConnections",
+        "RolloutPlanning",
+      ]),
+    module(
       "Rollout/Deployment",
       [
-        "BringUp", "BundleEmission", "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel",
-        "DiskPlanning", "Hardening", "Host",
-        "NodeConnections", "NodeFiles", "NodeUnits", "Pipeline", "Profiles", "RolloutPlanning",
-        "ScriptProbes", "SecretGeneration",
-        "SecretKeeping", "SecretStore", "SystemdUnits",
+        "BringUp", "BundleEmission", "Bundles", "Diagnostics", "Digests", "Encodings", "FleetAccess",
+        "FleetModel", "Hardening", "Host", "NodeConnections", "NodeFiles", "NodeUnits", "Pipeline",
+        "Profiles", "RolloutPlanning", "SecretGeneration", "SecretStore", "SystemdUnits",
       ]),
 
     // Provisioning: installing a system on a machine
@@ -330,15 +353,15 @@ let package = Package(
     module(
       "Provisioning/RackInstallation",
       [
-        "Building", "DebianInstallation", "Deployment", "Diagnostics", "DiskGuard", "Encodings", "FleetModel",
-        "Host", "MachineInstallation", "NetbootEmission", "NetbootPublishing", "Pipeline", "Power",
-        "Profiles",
+        "Building", "DebianInstallation", "Deployment", "Diagnostics", "DiskGuard", "Encodings",
+        "FleetAccess", "FleetModel", "Host", "MachineInstallation", "NetbootEmission", "NetbootPublishing",
+        "Pipeline", "Power", "Profiles",
       ]),
     module(
       "Provisioning/MachineInstallation",
       [
         "DebianInstallation", "Deployment", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning",
-        "Encodings", "FleetModel", "Host", "NetbootEmission", "NodeConnections", "Pipeline",
+        "Encodings", "FleetAccess", "FleetModel", "Host", "NetbootEmission", "NodeConnections", "Pipeline",
         "PortableInstaller", "Profiles", "SecretStore",
       ], resources: true),
 
@@ -402,12 +425,11 @@ let package = Package(
       "Tool/ImagegenCommands",
       [
         "AllRules", "BootImages", "Building", "ChangeReview", "CommandLineKit", "DebianInstallation",
-        "Deployment", "DiagnosticRendering", "Diagnostics", "DiskGuard", "DiskImages", "Encodings",
-        "FleetModel", "Host",
-        "Labs", "LanguageServer", "NetbootEmission", "NetbootPublishing", "NixOSAnywhere", "NodeConnections",
-        "NodeImport",
-        "Pipeline", "Power", "Profiles",
-        "RackInstallation", "SecretGeneration", "SecretKeeping", "SecretStore", "Starters", "UnitInspection",
+        "Deployment", "DiagnosticRendering", "Diagnostics", "DiskGuard", "DiskImages", "DiskRepair",
+        "Encodings", "FleetAccess", "FleetModel", "FleetStatus", "Host", "Labs", "LanguageServer",
+        "NetbootEmission", "NetbootPublishing", "NixOSAnywhere", "NodeConnections", "NodeImport", "Pipeline",
+        "Power", "Profiles", "RackInstallation", "RemoteCommands", "SecretGeneration", "SecretKeeping",
+        "SecretStore", "Starters", "UnitInspection",
       ]),
     .executableTarget(
       name: "imagegen", dependencies: ["ImagegenCommands"], path: "Sources/Tool/imagegen",
@@ -528,12 +550,15 @@ let package = Package(
       ]),
     tests(of: "Rollout/RolloutPlanning", ["Diagnostics", "FleetModel", "SeededRandom"]),
     tests(of: "Rollout/NodeConnections", ["Bundles", "Diagnostics", "Encodings", "Host", "Requirements"]),
+    tests(of: "Rollout/FleetAccess", ["FleetModel"]),
+    tests(of: "Rollout/RemoteCommands"),
     tests(
-      of: "Rollout/Deployment", ["Bundles", "Diagnostics", "Encodings", "FleetModel", "Hardening", "Host"]),
+      of: "Rollout/Deployment",
+      ["Bundles", "Diagnostics", "Encodings", "FleetAccess", "FleetModel", "Hardening", "Host"]),
     tests(
       of: "Provisioning/MachineInstallation",
       [
-        "Archives", "Deployment", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning", "Encodings",
+        "Archives", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning", "Encodings", "FleetAccess",
         "FleetModel", "Host", "NetbootEmission", "NixEmission", "Pipeline", "PortableInstaller", "Profiles",
         "Repository", "Requirements",
       ]),
@@ -588,9 +613,9 @@ if Context.environment["IMAGEGEN_DEBIAN_ROOT"] != nil {
 /// Optimising makes a module four times as slow to compile. These gain nothing from it: they run once for each command or
 /// wait for other programs. Only tests import Installer; the on-node installer is compiled from its sources.
 let unoptimised: Set<String> = [
-  "ChangeReview", "CommandLineKit", "Deployment", "DiskImages", "ImagegenCommands", "Installer", "Labs",
-  "MachineInstallation", "NodeConnections", "PortableInstaller", "Power", "RackInstallation",
-  "SecretKeeping", "Starters", "SystemAssembly",
+  "ChangeReview", "CommandLineKit", "Deployment", "DiskImages", "DiskRepair", "FleetAccess", "FleetStatus",
+  "ImagegenCommands", "Installer", "Labs", "MachineInstallation", "NodeConnections", "PortableInstaller",
+  "Power", "RackInstallation", "RemoteCommands", "SecretKeeping", "Starters", "SystemAssembly",
 ]
 if let variant, variant != .unoptimisedInstaller {
   // The installer is compiled in a directory of its own.

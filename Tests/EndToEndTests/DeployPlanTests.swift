@@ -132,6 +132,29 @@ import Testing
     }
   }
 
+  @Test func `a damaged record of the last rollout is reported, and stops only a resumption`() throws {
+    try Workplace.with { place in
+      let cluster = try Cluster(place)
+      try cluster.answer(1, 2, 3)
+      try cluster.write("out/.deploy/etcd/last.json", #"{"version":1,"no"#)
+      let resumed = try cluster.run("deploy etcd --resume")
+      #expect(resumed.status == 1 && resumed.text.contains("last.json is damaged"), "\(resumed)")
+      #expect(resumed.text.contains("run `imagegen deploy etcd`"), "\(resumed)")
+
+      let plan = try cluster.run("deploy etcd")
+      #expect(plan.status == 0 && plan.text.contains("RO045"), "\(plan)")
+      let rollback = try cluster.run("rollback etcd --last")
+      #expect(rollback.status == 0 && rollback.text.contains("RO045"), "\(rollback)")
+
+      #expect(plan.text.contains("`imagegen history etcd`"), "\(plan)")
+      #expect(try cluster.run("history etcd").status == 0)
+      let removal = try #require(plan.text.split(separator: "`").first { $0.hasPrefix("rm ") })
+      #expect(try HostProgram.run(["sh", "-c", String(removal)], directory: place.folder).status == 0)
+      let repaired = try cluster.run("deploy etcd")
+      #expect(repaired.status == 0 && !repaired.text.contains("RO045"), "\(repaired)")
+    }
+  }
+
   @Test func `a node that answers is not taken for dead, nor for another one`() throws {
     try Workplace.with { place in
       let cluster = try Cluster(place)

@@ -1,4 +1,4 @@
-internal import Deployment
+internal import FleetAccess
 internal import Diagnostics
 internal import FleetModel
 internal import Host

@@ -1,5 +1,5 @@
 internal import Building
-internal import Deployment
+internal import FleetAccess
 internal import Diagnostics
 internal import Encodings
 internal import FleetModel

@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Power
 internal import Building
 internal import Deployment

@@ -1,5 +1,5 @@
 internal import Building
-internal import Deployment
+internal import FleetAccess
 public import Diagnostics
 public import DiskGuard
 internal import Encodings

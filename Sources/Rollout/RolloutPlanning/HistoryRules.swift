@@ -45,6 +45,17 @@ public enum HistoryRules {
     example: "rename a secret variable, replace its secret, and run imagegen rollback shop",
     instead: "restore the earlier profiles, increase release.sequence, and run imagegen deploy shop")
 
+  /// A record in the checkout that cannot be used.
+  public static let damagedRecord: Rule = .init(
+    "RO045", "damaged-record", .warning,
+    finds: "A damaged record of the last rollout or of removed nodes, in `out/.deploy/FLEET`.",
+    why: """
+      The command continues without the damaged part. Its plan may miss what the last rollout left unfinished, or \
+      miscount the voters of a group.
+      """,
+    example: "truncate -s 10 out/.deploy/shop/last.json; imagegen deploy shop",
+    instead: "compare the plan with imagegen history shop, and delete the file")
+
   /// All of them, in order of code.
-  public static let all = [notKept, takenBack, sameSequence, unmanaged, revival]
+  public static let all = [notKept, takenBack, sameSequence, unmanaged, revival, damagedRecord]
 }

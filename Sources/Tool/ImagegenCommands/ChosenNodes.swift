@@ -1,4 +1,5 @@
-internal import Deployment
+internal import FleetAccess
+internal import RemoteCommands
 internal import Diagnostics
 internal import FleetModel
 internal import Pipeline
@@ -21,9 +22,9 @@ extension Session {
   ) async throws -> Report {
     guard index < parts.count else { return try await work(chosen) }
     let part = parts[index]
-    return try await withReachableNodes(of: part, words: words) { deployment, reachable in
+    return try await withReachableNodes(of: part, words: words) { fleet, reachable in
       let nodes = try reachable.map { name in
-        try ChosenNode(name, of: deployment, isNamed: part.isByName, isAmongFleets: parts.count > 1)
+        try ChosenNode(name, of: fleet, isNamed: part.isByName, isAmongFleets: parts.count > 1)
       }
       return try await adding(parts, from: index + 1, to: chosen + nodes, words: words, work)
     }
@@ -32,12 +33,12 @@ extension Session {
   /// Works with those chosen nodes of one fleet that errors in the profiles leave within reach, if there are any.
   nonisolated(nonsending) func withReachableNodes(
     of part: FleetSelection.Part, words: [String],
-    _ work: nonisolated(nonsending) (FleetDeployment, [Name]) async throws -> Report
+    _ work: nonisolated(nonsending) (ConnectedFleet, [Name]) async throws -> Report
   ) async throws -> Report {
-    try await withNodes(of: part, words: words) { deployment in
-      let reachable: [Name] = deployment.flaws.reachable(among: part.nodes)
-      guard !reachable.isEmpty else { return deployment.flaws.findings(about: part.nodes) }
-      return deployment.completing(try await work(deployment, reachable), about: part.nodes)
+    try await withNodes(of: part, words: words) { fleet in
+      let reachable: [Name] = fleet.profileErrors.reachableNodes(among: part.nodes)
+      guard !reachable.isEmpty else { return fleet.profileErrors.findings(about: part.nodes) }
+      return fleet.addingProfileFindings(to: try await work(fleet, reachable), about: part.nodes)
     }
   }
 }

@@ -1,6 +1,6 @@
 internal import Building
 internal import CommandLineKit
-internal import Deployment
+internal import FleetAccess
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import FleetModel
@@ -16,12 +16,13 @@ extension Session {
   ///   - verb: The present name of this command, if it was typed in a former way.
   ///   - words: What follows the verb of this command.
   ///   - decisions: Options that every `deploy` of this fleet needs again.
-  func nextCommands(
-    _ part: FleetSelection.Part, verb: String? = nil, words: [String], decisions: [NextCommands.Decision] = []
-  ) -> NextCommands {
-    NextCommands(
-      fleet: part.context.fleet.name.value.description, verb: verb ?? arguments.verb, words: words,
-      decisions: decisions)
+  func suggestions(
+    _ part: FleetSelection.Part, verb: String? = nil, words: [String],
+    decisions: [CommandSuggestions.PersistentOption] = []
+  ) -> CommandSuggestions {
+    CommandSuggestions(
+      fleet: part.context.fleet.name.value.description, verb: verb ?? arguments.verb, arguments: words,
+      persistentOptions: decisions)
   }
 
   /// The warnings that `check` has for the same nodes.
@@ -29,13 +30,13 @@ extension Session {
     try selection.findings(secrets: secrets, out: out).only(.warning)
   }
 
-  /// Where a rollout says what it does.
-  var rolloutTalk: RolloutTalk { talk(isTimed: false) }
+  /// The log for the progress of a rollout.
+  var progressLog: ProgressLog { makeProgressLog(isTimed: false) }
 
   /// - Parameter isTimed: Whether each line begins with the seconds since now.
-  func talk(isTimed: Bool) -> RolloutTalk {
+  func makeProgressLog(isTimed: Bool) -> ProgressLog {
     let isShown = !isQuiet && format == .text
-    return RolloutTalk(
+    return ProgressLog(
       isTerminal: HostTerminal.isTerminal(.standardError), isTimed: isTimed, fit: { FittedText.of($0) }
     ) { if isShown { Console.say($0) } }
   }
@@ -43,16 +44,14 @@ extension Session {
   /// Works with the running nodes of a fleet.
   nonisolated(nonsending) func withNodes(
     of part: FleetSelection.Part, verb: String? = nil, words: [String],
-    decisions: [NextCommands.Decision] = [],
-    _ work: nonisolated(nonsending) (FleetDeployment) async throws -> Report
+    decisions: [CommandSuggestions.PersistentOption] = [],
+    _ work: nonisolated(nonsending) (ConnectedFleet) async throws -> Report
   ) async throws -> Report {
     try LabCommand.requireHosts(of: part)
-    return try await FleetDeployment.with(
-      part.context, out: out, secrets: secrets, jobs: jobs,
-      next: nextCommands(part, verb: verb, words: words, decisions: decisions), talk: rolloutTalk
-    ) { deployment throws(CommandFailure) in
-      do { return try await work(deployment) } catch { throw CommandFailure(error) }
-    }
+    return try await ConnectedFleet.withConnections(
+      to: part.context, outputDirectory: out, secrets: secrets, jobs: jobs,
+      suggestions: suggestions(part, verb: verb, words: words, decisions: decisions), progress: progressLog,
+      work)
   }
 }
 

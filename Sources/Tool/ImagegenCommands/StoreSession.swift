@@ -1,5 +1,5 @@
 internal import CommandLineKit
-internal import Deployment
+internal import FleetAccess
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
@@ -17,7 +17,7 @@ struct StoreSession {
   private var report: Report
   @Indirect private(set) var secrets: FleetSecrets
   let store: SecretFolder
-  let next: NextCommands
+  let next: CommandSuggestions
   @Indirect private(set) var profiles: ProfileSet
 
   /// `nil` if the profiles have errors, which it shows.
@@ -46,7 +46,7 @@ struct StoreSession {
     (self.session, registry, report) = (session, selection.registry, selection.report)
     secrets = FleetSecrets(part.context.fleet, profiles: part.context.profiles.folder)
     store = session.secrets.folder(of: part.context.fleet.name.value)
-    (next, profiles) = (session.nextCommands(part, words: []), part.context.profiles)
+    (next, profiles) = (session.suggestions(part, words: []), part.context.profiles)
     let outline: FleetContext = part.context.withoutFileContents.awaitingHardware
     for name in part.nodes {
       let resolved = FleetLoading.node(name, in: outline)

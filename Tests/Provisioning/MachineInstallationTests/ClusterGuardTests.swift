@@ -2,7 +2,7 @@ import Diagnostics
 import FleetModel
 import Testing
 
-@testable import Deployment
+@testable import FleetAccess
 @testable import MachineInstallation
 
 @Suite struct ClusterGuardTests {

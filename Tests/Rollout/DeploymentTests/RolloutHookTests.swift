@@ -1,3 +1,4 @@
+import FleetAccess
 import Diagnostics
 import Encodings
 import FleetModel
@@ -17,7 +18,8 @@ struct RolloutHookTests {
       Sourced("a=b", .standard("hook")), arguments: ["$HOME *"], in: folder, of: try #require(Name("shop")))
     hook.seconds = seconds
     #expect(hook.report.diagnostics == [])
-    try check(await hook.run(with: .string("done"), talk: RolloutTalk(isTerminal: false) { _ in }), folder)
+    try check(
+      await hook.run(with: .string("done"), progress: ProgressLog(isTerminal: false) { _ in }), folder)
   }
 
   @Test func `a hook runs in its directory, with its words and the result`() async throws {

@@ -1,4 +1,4 @@
-internal import Deployment
+internal import FleetAccess
 internal import Diagnostics
 internal import Digests
 internal import DiskGuard

@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Encodings
 internal import FleetModel
 internal import NodeConnections
@@ -21,7 +22,7 @@ struct DataChanges: Sendable {
   /// Why it is not known what a node has.
   var unknown: [Name: String] = [:]
   /// With the answers of the nodes that were asked only for this.
-  var survey: FleetSurvey = FleetSurvey()
+  var snapshot: FleetSnapshot = FleetSnapshot()
 
   /// Those that hold what another one leaves behind.
   var copies: [Directory] { gained.filter { new in left.contains { new.content.isCopy(of: $0.content) } } }

@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Bundles
 internal import Diagnostics
 internal import Encodings
@@ -12,17 +13,17 @@ struct DataCheck {
   private typealias Directory = DataChanges.Directory
 
   let plan: DeploymentPlan
-  let deployment: FleetDeployment
+  let fleet: ConnectedFleet
 
   private var data: DataChanges { plan.data }
-  private var next: NextCommands { deployment.next }
-  private var consent: String { "run `\(next.choosing(.startEmpty))`" }
+  private var suggestions: CommandSuggestions { fleet.suggestions }
+  private var consent: String { "run `\(suggestions.retry(with: .startEmpty))`" }
 
-  private var severity: Severity { deployment.fleet.compatibility.severity(of: DataRules.leftBehind) }
+  private var severity: Severity { fleet.model.compatibility.severity(of: DataRules.leftBehind) }
 
   var report: Report {
-    guard plan.choices.goal == .release, plan.choices.data != .startEmpty else { return Report() }
-    var report: Report = plan.choices.data == .restore ? restores : unrestoredFiles
+    guard plan.options.goal == .release, plan.options.data != .startEmpty else { return Report() }
+    var report: Report = plan.options.data == .restore ? restores : unrestoredFiles
     var empty: [Directory] = []
     for new in data.gained {
       guard let node = plan.steps[new.node]?.node,
@@ -42,27 +43,29 @@ struct DataCheck {
       let purpose: String =
         others.isEmpty || old.path == new.path
         ? "to keep that data, \(old.age)"
-        : "if it needs that data, and not what is in \(RolloutTalk.printable(others.abridged()))"
+        : "if it needs that data, and not what is in \(terminalSafe(others.abridged()))"
       report.merge(
         node.finding(
           DataRules.leftBehind,
-          "would start \(service.name.value) with \(data.isEmpty(new) ? "an empty" : "older or less data in") \(new.path), "
-            + "while the data in \(RolloutTalk.printable(old.path)) is left behind"
+          message:
+            "would start \(service.name.value) with \(data.isEmpty(new) ? "an empty" : "older or less data in") \(new.path), "
+            + "while the data in \(terminalSafe(old.path)) is left behind"
             + (old.node == new.node ? "" : " on \(old.node)"),
           help: "\(purpose), \(way(from: old, to: new, of: service)); to start without it, \(consent)",
           severity: severity))
     }
-    for node in deployment.nodes { report.merge(doubt(about: node, empty: empty)) }
+    for node in fleet.nodes { report.merge(doubt(about: node, empty: empty)) }
     for move in plan.moves.services where move.service.isOfPackage {
       report.merge(unseenData(of: move.service))
     }
     return report
   }
 
-  private func backup(of new: Directory, inPlaceOf old: Directory, on node: DeploymentNode) -> Report {
+  private func backup(of new: Directory, inPlaceOf old: Directory, on node: FleetNode) -> Report {
     node.finding(
       DataRules.leftBehind,
-      "restores \(new.path) from a backup, while \(old.node) still has \(RolloutTalk.printable(old.path)), \(old.age)",
+      message:
+        "restores \(new.path) from a backup, while \(old.node) still has \(terminalSafe(old.path)), \(old.age)",
       help: "if that is the service's latest data, run the command without --restore to see how to keep it",
       severity: .warning)
   }
@@ -77,36 +80,38 @@ struct DataCheck {
       !plan.restoredData(on: step.node.name).contains(service.unit)
     else { return Report() }
     return step.node.finding(
-      DataRules.leftBehind, "would start \(placement.name) without any data that its package keeps on \(old)",
+      DataRules.leftBehind,
+      message: "would start \(placement.name) without any data that its package keeps on \(old)",
       help: "name its directory in `state`; or, if it has none or you will load a dump, \(consent)",
       severity: service.isPostgreSQL ? severity : .warning)
   }
 
   private func staysInUse(_ path: String) -> Bool {
-    deployment.nodes.contains { node in
-      guard let status = data.survey[node.name]?.status else { return false }
+    fleet.nodes.contains { node in
+      guard let status = data.snapshot[node.name]?.status else { return false }
       return status.directories?.contains(path) != false && !data.empty(on: node.name).contains(path)
         && node.profile.services.contains { $0.dataDirectories.contains(path) }
     }
   }
 
   /// A node that cannot tell may have the data. A chosen one that is silent has a finding already.
-  private func doubt(about node: DeploymentNode, empty: [Directory]) -> Report {
-    guard let reason = data.unknown[node.name].map(RolloutTalk.printable),
-      !plan.choices.without.contains(node.name)
+  private func doubt(about node: FleetNode, empty: [Directory]) -> Report {
+    guard let reason = data.unknown[node.name].map(terminalSafe),
+      !plan.options.excludedNodes.contains(node.name)
     else { return Report() }
-    guard !plan.choices.nodes.contains(node.name) else {
-      guard data.survey[node.name] != nil else { return Report() }
+    guard !plan.options.nodes.contains(node.name) else {
+      guard data.snapshot[node.name] != nil else { return Report() }
       return node.finding(
-        DataRules.leftBehind, reason, help: "fix the cause; or, if no service needs that data, \(consent)",
+        DataRules.leftBehind, message: reason,
+        help: "fix the cause; or, if no service needs that data, \(consent)",
         severity: severity)
     }
     let own: [String] = node.profile.services.flatMap(\.dataDirectories)
     guard let new = empty.first(where: { !own.contains($0.path) }) else { return Report() }
     return node.finding(
       DataRules.leftBehind,
-      "may have the data for \(new.path), which starts empty on \(new.node), but it \(reason)",
-      help: "run `\(next.again)` when \(node.name) answers; or, if it has no such data, \(consent)",
+      message: "may have the data for \(new.path), which starts empty on \(new.node), but it \(reason)",
+      help: "run `\(suggestions.retry)` when \(node.name) answers; or, if it has no such data, \(consent)",
       severity: severity)
   }
 
@@ -115,7 +120,7 @@ struct DataCheck {
     for state in service.state where old.node == new.node && old.path.hasPrefix(base) {
       for end in service.instances.isEmpty ? [""] : service.instances.map({ "/\($0.value)" })
       where new.path == base + state.path.value + end && old.path.hasSuffix(end) {
-        let path: String = RolloutTalk.printable(String(old.path.dropFirst(base.count).dropLast(end.count)))
+        let path: String = terminalSafe(String(old.path.dropFirst(base.count).dropLast(end.count)))
         return "give \(service.name.value) `state: {\(state.name.value): {path: \(path)}}`"
       }
     }
@@ -123,21 +128,21 @@ struct DataCheck {
     let units: [String] = writers(of: old, succeededBy: service).map(shellWord)
     let stop: String = units.isEmpty ? "" : "systemctl stop \(units.joined(separator: " ")) && "
     let clear: String = data.isEmpty(new) ? "" : "mv -T --backup=numbered \(target) \(target).old && "
-    let read: String = next.run("\(stop)tar -C \(source) -cf - .", on: old.node.description)
-    let write: String = next.run(
+    let read: String = suggestions.run("\(stop)tar -C \(source) -cf - .", on: old.node.description)
+    let write: String = suggestions.run(
       "\(clear)mkdir -p \(target) && tar -C \(target) -xf -", on: new.node.description)
     // Until the old node has changed, a boot would start the service there again.
     let again: String =
-      plan.choices.nodes.contains(old.node) || !old.isInUse ? next.again : next.command(.deploy)
+      plan.options.nodes.contains(old.node) || !old.isInUse ? suggestions.retry : suggestions.command(.deploy)
     return
-      "copy it with `\(RolloutTalk.printable(read)) | \(RolloutTalk.printable(write))`, then run `\(again)`"
+      "copy it with `\(terminalSafe(read)) | \(terminalSafe(write))`, then run `\(again)`"
   }
 
   /// The units that have to stop for a copy to be whole. If the service had another name, those that the profile has lost.
   private func writers(of old: Directory, succeededBy service: Service) -> [String] {
     guard old.isInUse else { return [] }
-    let running: [String] = data.survey[old.node]?.status?.services.map(\.unit) ?? []
-    let named: [String] = deployment.nodes.filter { $0.name == old.node }.flatMap(\.services).flatMap(\.units)
+    let running: [String] = data.snapshot[old.node]?.status?.services.map(\.unit) ?? []
+    let named: [String] = fleet.nodes.filter { $0.name == old.node }.flatMap(\.services).flatMap(\.units)
     let lost: [String] = running.filter { !named.contains($0) }
     return lost.isEmpty || service.startedUnits.contains(where: running.contains)
       ? service.socketUnits + service.startedUnits : lost
@@ -153,8 +158,8 @@ struct DataCheck {
         report.merge(
           step.node.finding(
             DataRules.notRestored,
-            "goes live with the files that it has in \(found.path), and not with a backup",
-            help: "if this server replaces another one, run `\(next.choosing(.restore))` instead",
+            message: "goes live with the files that it has in \(found.path), and not with a backup",
+            help: "if this server replaces another one, run `\(suggestions.retry(with: .restore))` instead",
             severity: .warning))
       }
     }
@@ -162,36 +167,37 @@ struct DataCheck {
   }
 
   private var restores: Report {
-    let keepers: [DeploymentNode] = plan.nodes.filter {
-      plan.choices.nodes.contains($0.name) && !$0.profile.restoreScopes.isEmpty
+    let keepers: [FleetNode] = plan.nodes.filter {
+      plan.options.nodes.contains($0.name) && !$0.profile.restoreScopes.isEmpty
     }
     guard !keepers.isEmpty else {
       return Report(
         Diagnostic(
           DataRules.notRestored,
-          "no service of \(plan.choices.nodes.sorted().abridged) has a task with `when: restore`",
+          "no service of \(plan.options.nodes.sorted().abridged) has a task with `when: restore`",
           at: nil,
           help: "add the service that has made the backups; or, to start without the data, \(consent)"))
     }
     var report: Report = Report()
     for planned in plan.tasks {
-      report.merge(planned.restore?.refusal(of: planned.task, on: planned.node, next) ?? Report())
+      report.merge(
+        planned.restore?.refusal(of: planned.task, on: planned.node, suggestions: suggestions) ?? Report())
     }
-    for path in plan.choices.directoriesToSetAside
+    for path in plan.options.directoriesToSetAside
     where !keepers.contains(where: { plan.restoredData(on: $0.name).contains(path) }) {
       report.add(
         Diagnostic(
           DataRules.notRestored,
-          "no node restores \(RolloutTalk.printable(path)), so nothing is set aside there", at: nil,
+          "no node restores \(terminalSafe(path)), so nothing is set aside there", at: nil,
           help: "give --set-aside only a directory that ND066 names", severity: .warning))
     }
-    for node in keepers where plan.restoredData(on: node.name).isEmpty && plan.survey?[node.name] != nil {
+    for node in keepers where plan.restoredData(on: node.name).isEmpty && plan.snapshot?[node.name] != nil {
       if plan.steps[node.name]?.preview?.refusals.contains(where: { $0.rule == .occupiedData }) == true {
         continue
       }
       report.merge(
         node.finding(
-          DataRules.notRestored, "has its data already, so nothing is restored there",
+          DataRules.notRestored, message: "has its data already, so nothing is restored there",
           help:
             "only if you want to give that data up, follow \"Return to a backup\" in docs/apps/backups.md",
           severity: .warning))

@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import BundleEmission
 internal import Bundles
 internal import Diagnostics
@@ -29,38 +30,39 @@ struct PlannedRestore: Sendable {
   }
 
   /// A directory can be kept from the script, and a running database cannot.
-  func refusal(of task: NodeTask, on node: DeploymentNode, _ next: NextCommands) -> Report {
+  func refusal(of task: NodeTask, on node: FleetNode, suggestions: CommandSuggestions) -> Report {
     let serving: [String] = scope.data.compactMap(\.unit).filter { !lacking.contains($0) }
     guard !serving.isEmpty else { return Report() }
     return node.finding(
       DataRules.notRestored,
-      "lacks only \(lacking.abridged()), and task \(task.name) could overwrite the data of \(serving.abridged())",
-      help: "copy that data to the node yourself, or run `\(next.choosing(.startEmpty))`")
+      message:
+        "lacks only \(lacking.abridged()), and task \(task.name) could overwrite the data of \(serving.abridged())",
+      help: "copy that data to the node yourself, or run `\(suggestions.retry(with: .startEmpty))`")
   }
 
   /// The node has the last word on what is restored.
-  func run(_ task: NodeTask, release: String?, on node: DeploymentNode, _ context: RunContext)
+  func run(_ task: NodeTask, release: String?, on node: FleetNode, context: ExecutionContext)
     async throws(ConnectionFailure) -> Report
   {
     let (waiting, begun) = try await context.shell.beginRestore(
-      of: lacking, run: context.name.text, on: node.host)
-    for warning in begun.warnings { context.tell(node, warning) }
+      of: lacking, run: context.runName.text, on: node.host)
+    for warning in begun.warnings { context.log(warning, on: node) }
     guard begun.isDone, !waiting.isEmpty else {
-      return context.refusal(begun, node, "cannot begin the restore")
+      return context.findings(for: begun, on: node, message: "cannot begin the restore")
     }
     var report: Report = PlannedRestore(scope: scope, lacking: waiting).refusal(
-      of: task, on: node, context.next)
+      of: task, on: node, suggestions: context.suggestions)
     guard !report.hasErrors else { return report }
     let directories: [String] = scope.directories.filter(waiting.contains)
     let served: [String] = node.profile.restoreScopes.flatMap(\.directories).filter { other in
       !directories.contains { ($0 + "/").hasPrefix(other + "/") }
     }
-    report = await context.run(
-      task, .init(release: release, protected: served), arguments: directories, on: node)
+    report = await context.runTask(
+      task, invocation: .init(release: release, protected: served), arguments: directories, on: node)
     guard !report.hasErrors else { return report }
     let finished: NodeShell.Outcome = try await context.shell.finishRestore(
-      of: waiting, run: context.name.text, on: node.host)
-    if finished.isDone { context.tell(node, "has restored \(waiting.abridged())") }
-    return context.refusal(finished, node, "cannot finish the restore")
+      of: waiting, run: context.runName.text, on: node.host)
+    if finished.isDone { context.log("has restored \(waiting.abridged())", on: node) }
+    return context.findings(for: finished, on: node, message: "cannot finish the restore")
   }
 }

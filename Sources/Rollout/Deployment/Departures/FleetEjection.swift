@@ -1,3 +1,4 @@
+public import FleetAccess
 internal import Bundles
 public import Diagnostics
 public import Encodings
@@ -8,7 +9,7 @@ internal import RolloutPlanning
 
 /// The plan that takes imagegen off hosts, one after the other, and leaves their services running.
 public struct FleetEjection: FinalPlan {
-  private let survey: FleetSurvey
+  private let snapshot: FleetSnapshot
   private let interrupted: Set<Name>
   private var departures: [HostDeparture] = []
   /// Chosen nodes that have nothing of imagegen.
@@ -17,62 +18,65 @@ public struct FleetEjection: FinalPlan {
   public private(set) var report: Report
 
   /// Asks the nodes, and plans.
-  public init(_ choices: DeploymentChoices, of deployment: FleetDeployment) async throws(CommandFailure) {
-    interrupted = choices.interrupted
-    var chosen: [DeploymentNode] = deployment.nodes.filter { choices.nodes.contains($0.name) }
-    report = PlanCheck.placeholders(of: chosen)
+  public init(_ options: DeploymentOptions, of fleet: ConnectedFleet) async throws {
+    interrupted = options.interruptibleGroups
+    var chosen: [FleetNode] = fleet.nodes.filter { options.nodes.contains($0.name) }
+    report = NodeCheck.placeholderFindings(of: chosen)
     for node in chosen where node.system.isWholeSystem {
       report.merge(
         node.finding(
-          DepartureRules.hostStays, "runs NixOS, where the release is the whole system and cannot be ejected",
+          DepartureRules.hostStays,
+          message: "runs NixOS, where the release is the whole system and cannot be ejected",
           help: "take the flake in the output directory as your own, and use nixos-rebuild from now on"))
     }
-    let asked: [DeploymentNode] = deployment.nodes.filter {
-      choices.nodes.contains($0.name) || !$0.groups.isEmpty
+    let asked: [FleetNode] = fleet.nodes.filter {
+      options.nodes.contains($0.name) || !$0.groups.isEmpty
     }
-    survey = report.hasErrors ? FleetSurvey() : await FleetSurvey(asked, deployment.shell)
+    snapshot = report.hasErrors ? FleetSnapshot() : await FleetSnapshot(querying: asked, shell: fleet.shell)
     guard !report.hasErrors else { return }
-    chosen.read(chosen.contents(of: deployment.secrets))
-    report = try deployment.checkoutKeys().findings(chosen, survey, deployment.next)
+    chosen.loadSecrets(from: chosen.readContents(of: fleet.secrets))
+    report = try CheckoutKeys(fleet.secrets).findings(
+      chosen, snapshot: snapshot, suggestions: fleet.suggestions)
     for node in chosen {
-      switch survey.answers[node.name] {
+      switch snapshot.answers[node.name] {
       case .success(let answer): report.merge(node.identityFindings(answer))
-      case .failure(let failure): report.merge(node.finding(failure, deployment.next))
+      case .failure(let failure): report.merge(node.finding(for: failure, suggestions: fleet.suggestions))
       case nil: break
       }
     }
     guard !report.hasErrors else { return }
     for node in chosen {
-      guard let answer = survey[node.name] else { continue }
-      let departure: HostDeparture = try await HostDeparture(.eject, node, answer, in: deployment)
+      guard let answer = snapshot[node.name] else { continue }
+      let departure: HostDeparture = try await HostDeparture(.eject, node: node, answer: answer, in: fleet)
       report.merge(departure.report)
-      report.merge(majorities(without: departure, survey, deployment))
+      report.merge(majorities(without: departure, snapshot: snapshot, fleet: fleet))
       if departure.plan == nil { untouched.append(node.name) } else { departures.append(departure) }
     }
   }
 
   /// Says if a group cannot spare a voter whose service has to restart.
   private func majorities(
-    without departure: HostDeparture, _ survey: FleetSurvey, _ deployment: FleetDeployment
+    without departure: HostDeparture, snapshot: FleetSnapshot, fleet: ConnectedFleet
   )
     -> Report
   {
-    let node: DeploymentNode = departure.node
+    let node: FleetNode = departure.node
     let restarting: Set<Name> = node.services(withUnits: departure.plan?.restarts ?? [])
     var report: Report = Report()
     for group in node.groups
     where restarting.contains(group.service.value) && !interrupted.contains(group.name.value) {
-      let others: [DeploymentNode] = deployment.nodes.filter { other in
+      let others: [FleetNode] = fleet.nodes.filter { other in
         other.name != node.name && group.voters.contains { $0.value == other.name }
       }
-      let ready: Int = others.count { survey.counts($0, in: group) }
+      let ready: Int = others.count { snapshot.countsTowardsQuorum($0, in: group) }
       guard 2 * ready <= group.voters.count else { continue }
       report.merge(
         node.finding(
           RolloutRules.majority,
-          "has to restart \(group.service.value), and only \(ready) other voters of group \(group.name.value) are ready",
+          message:
+            "has to restart \(group.service.value), and only \(ready) other voters of group \(group.name.value) are ready",
           help:
-            "repair the others, or accept the interruption with `\(deployment.next.again) --interrupt \(group.name.value)`"
+            "repair the others, or accept the interruption with `\(fleet.suggestions.retry) --interrupt \(group.name.value)`"
         ))
     }
     return report
@@ -87,7 +91,7 @@ public struct FleetEjection: FinalPlan {
       "\(index + 1). \(departure.node.name) gets plain files, and loses its releases, its release keys and imagegen-install\n"
         + departure.details
     }
-    return "imagegen leaves \(DeploymentPlan.count(departures.count, "host")), whose services go on\n"
+    return "imagegen leaves \(countPhrase(departures.count, noun: "host")), whose services go on\n"
       + steps.joined()
       + "no login and no firewall rule ends; the secrets stay, and nothing renews certificates any more\n"
       + (untouched.isEmpty ? "" : "unchanged: \(untouched.listed)\n")
@@ -101,34 +105,35 @@ public struct FleetEjection: FinalPlan {
     ])
   }
 
-  public func summary(_ next: NextCommands) -> String {
+  public func summary(suggestions: CommandSuggestions) -> String {
     "ejected \(departures.map(\.node.name).abridged); take each out of the profiles, or `deploy` will offer to take it over again"
   }
 
-  public func carryOut(in deployment: FleetDeployment, talk: RolloutTalk) async throws(CommandFailure)
+  public func execute(with deployer: Deployer, progress: ProgressLog) async throws
     -> Report
   {
-    let changing: [DeploymentNode] = departures.map(\.node)
-    let leases: Leases = try Leases(
-      changing: changing, among: deployment.managedNodes(survey, with: changing), survey: survey,
-      deployment.secrets)
-    let context: RunContext = try deployment.begin(DeploymentChoices(), talk: talk)
-    return await leases.holding(context) {
-      var report: Report = Report()
-      for departure in departures where !report.hasErrors {
-        guard !HostInterruption.isWanted else {
-          return departure.node.finding(
-            RolloutRules.interrupted, "was next when the run was interrupted",
-            help: "run `\(context.next.again)` to continue")
+    let fleet = deployer.fleet
+    let leases = try Leases(forDepartureChanging: departures.map(\.node), in: fleet, snapshot: snapshot)
+    let context = try deployer.beginRun(options: DeploymentOptions(), progress: progress)
+    return await leases.whileHeld(context: context) {
+      await FindingCollector.collect { findings throws(PhaseFailure) in
+        for departure in departures {
+          try findings.require(await checkReadiness(for: departure, in: fleet))
+          try findings.require(await departure.execute(context: context))
         }
-        if departure.plan?.restarts.isEmpty == false, !departure.node.groups.isEmpty {
-          let now: FleetSurvey = await FleetSurvey(
-            deployment.nodes.filter { !$0.groups.isEmpty }, context.shell)
-          report = majorities(without: departure, now, deployment)
-        }
-        if !report.hasErrors { report = await departure.carryOut(context) }
       }
-      return report
     }
+  }
+
+  /// Reports an error if the operator has pressed Ctrl-C, or if a group can no longer spare the node.
+  private func checkReadiness(for departure: HostDeparture, in fleet: ConnectedFleet) async -> Report {
+    guard !HostInterruption.isWanted else {
+      return departure.node.finding(
+        RolloutRules.interrupted, message: "was next when the run was interrupted",
+        help: "run `\(fleet.suggestions.retry)` to continue")
+    }
+    guard departure.plan?.restarts.isEmpty == false, !departure.node.groups.isEmpty else { return Report() }
+    let current = await FleetSnapshot(querying: fleet.nodes.filter { !$0.groups.isEmpty }, shell: fleet.shell)
+    return majorities(without: departure, snapshot: current, fleet: fleet)
   }
 }

@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Diagnostics
 internal import Encodings
 internal import FleetModel
@@ -8,9 +9,9 @@ internal import SecretStore
 /// Keeps a removal from deleting a secret that the store lacks. Certificates of the fleet's CAs can be issued again.
 struct LastCopyCheck {
   /// With its secrets read.
-  let node: DeploymentNode
+  let node: FleetNode
   let answer: NodeAnswer
-  let deployment: FleetDeployment
+  let fleet: ConnectedFleet
 
   /// - Parameter discarded: Names of the secrets that may be lost.
   func report(discarding discarded: [String]) -> Report {
@@ -28,30 +29,30 @@ struct LastCopyCheck {
       }
     }
     // The profiles may have dropped or renamed a secret that the store still has.
-    let store: SecretFolder = deployment.secrets
+    let store: SecretFolder = fleet.secrets
     for file in lacking.isEmpty ? [] : (try? store.files()) ?? [] {
       guard let mark = (try? store.read(file)).map(history.mark(of:)) else { continue }
       lacking = lacking.filter { $0.value != mark }
     }
-    let next: NextCommands = deployment.next
+    let suggestions: CommandSuggestions = fleet.suggestions
     var report: Report = Report()
     for name in lacking.keys.sorted() where !discarded.contains(name) {
       let recovery: String =
         declared.contains(name)
-        ? "run `\(next.recover(name))` to copy it into the secret store"
+        ? "run `\(suggestions.recover(name))` to copy it into the secret store"
         : "declare it in fleet.yaml again, and copy it with `\(imagegen: .secretsRecover)`"
       report.merge(
         node.finding(
-          DepartureRules.lastCopy, "has a value of \(name) that \(store.path) lacks",
+          DepartureRules.lastCopy, message: "has a value of \(name) that \(store.path) lacks",
           help:
-            "\(recovery); if nothing needs it any more, run `\(next.again) --discard-secret \(shellWord(name))`"
+            "\(recovery); if nothing needs it any more, run `\(suggestions.retry) --discard-secret \(shellWord(name))`"
         ))
     }
     for name in discarded where lacking[name] == nil {
       report.merge(
         node.finding(
           DepartureRules.lastCopy,
-          "has no value of \(name) that the secret store lacks, so --discard-secret has no effect",
+          message: "has no value of \(name) that the secret store lacks, so --discard-secret has no effect",
           help: "remove the option", severity: .warning))
     }
     return report

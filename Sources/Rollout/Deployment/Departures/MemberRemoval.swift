@@ -1,3 +1,4 @@
+public import FleetAccess
 internal import Bundles
 public import Diagnostics
 public import Encodings
@@ -15,65 +16,68 @@ public struct MemberRemoval: FinalPlan {
     case host(discarding: [String])
   }
 
-  private let node: DeploymentNode
-  private let survey: FleetSurvey
+  private let node: FleetNode
+  private let snapshot: FleetSnapshot
   /// Each with the ready voter that runs it.
-  private var tasks: [(task: NodeTask, voter: DeploymentNode)] = []
+  private var tasks: [(task: NodeTask, voter: FleetNode)] = []
   /// `nil` if the host keeps its release.
   private var departure: HostDeparture?
   /// What speaks against it.
   public private(set) var report = Report()
 
   /// Asks the nodes, and plans the removal.
-  public init(of node: DeploymentNode, from deployment: FleetDeployment, _ scope: Scope)
-    async throws(CommandFailure)
+  public init(of node: FleetNode, from fleet: ConnectedFleet, _ scope: Scope)
+    async throws
   {
     self.node = node
-    let next = deployment.next
-    let voters = deployment.nodes.filter { !$0.groups.isEmpty && $0.name != node.name }
-    var survey = await FleetSurvey(voters + [node], deployment.shell)
+    let suggestions = fleet.suggestions
+    let voters = fleet.nodes.filter { !$0.groups.isEmpty && $0.name != node.name }
+    var snapshot = await FleetSnapshot(querying: voters + [node], shell: fleet.shell)
     // Whatever else answers at the address of a dead node is left alone.
-    let stranger: Report = survey[node.name].map(node.identityFindings) ?? Report()
-    if stranger.hasErrors { survey.answers[node.name] = nil }
-    self.survey = survey
+    let stranger: Report = snapshot[node.name].map(node.identityFindings) ?? Report()
+    if stranger.hasErrors { snapshot.answers[node.name] = nil }
+    self.snapshot = snapshot
     var asked = voters + [node]
-    asked.read(asked.contents(of: deployment.secrets))
-    report = try deployment.checkoutKeys().findings(asked, survey, next)
+    asked.loadSecrets(from: asked.readContents(of: fleet.secrets))
+    report = try CheckoutKeys(fleet.secrets).findings(asked, snapshot: snapshot, suggestions: suggestions)
     guard !report.hasErrors else { return }
     switch scope {
     case .clusters where node.clusterServices.isEmpty:
       report = node.finding(
-        RolloutRules.noRemoval, "is not a member of any cluster",
+        RolloutRules.noRemoval, message: "is not a member of any cluster",
         help: node.system.isWholeSystem
           ? Self.helpOnNixOS
-          : "run `\(next.remove("\(node.name)"))` to stop its services and take its release off")
+          : "run `\(suggestions.remove("\(node.name)"))` to stop its services and take its release off")
     case .clusters: break
     case .host(let discarded):
       if node.clusterServices.isEmpty { report.merge(stranger) }
-      try await planDeparture(of: asked[voters.count], discarding: discarded, deployment)
+      try await planDeparture(of: asked[voters.count], discarding: discarded, fleet: fleet)
     }
     // Only silence means that the node is dead. Another key may be that of the machine that replaces it.
-    switch survey.answers[node.name] {
+    switch snapshot.answers[node.name] {
     case nil, .success, .failure(.silent): break
     case .failure(let failure):
       let isOther = if case .otherHostKey = failure { true } else { false }
-      report.merge(node.finding(failure, next, severity: isOther ? .warning : nil))
+      report.merge(node.finding(for: failure, suggestions: suggestions, severity: isOther ? .warning : nil))
     }
-    for group in deployment.groups
+    let removals = RemovalRecord(readingFrom: fleet)
+    report.merge(removals.warnings)
+    for group in fleet.groups
     where node.clusterServices.contains(where: { $0.name == group.service.value }) {
       let others = voters.filter { voter in group.voters.contains { $0.value == voter.name } }
-      let ready = others.filter { survey.isReady($0, in: group) }
+      let ready = others.filter { snapshot.isReady($0, in: group) }
       guard 2 * ready.count > others.count,
         let voter = ready.first(where: { $0.name == group.leader.value }) ?? ready.first
       else {
         report.merge(
           node.finding(
             RolloutRules.majority,
-            "cannot leave group \(group.name.value): only \(ready.count) of the other \(others.count) voters are ready",
-            help: "run `\(next.command(.status))`, and repair the others first"))
+            message:
+              "cannot leave group \(group.name.value): only \(ready.count) of the other \(others.count) voters are ready",
+            help: "run `\(suggestions.command(.status))`, and repair the others first"))
         continue
       }
-      report.merge(unknownVote(in: group, removed: deployment.removals.groups))
+      report.merge(unknownVote(in: group, removed: removals.groups))
       let found = (voter.service(of: group)?.tasks ?? []).filter { $0.declared.trigger == .removeMember }
       tasks += found.map { ($0, voter) }
       guard found.isEmpty else { continue }
@@ -81,7 +85,7 @@ public struct MemberRemoval: FinalPlan {
       report.merge(
         node.finding(
           RolloutRules.noRemoval,
-          "would stay in the member list of \(group.service.value), if the service keeps one",
+          message: "would stay in the member list of \(group.service.value), if the service keeps one",
           help: "add a task with `when: remove-member` to services/\(group.service.value).yaml",
           severity: node.service(of: group)?.joinUnit == nil ? .warning : nil))
     }
@@ -92,58 +96,60 @@ public struct MemberRemoval: FinalPlan {
 
   /// - Parameter node: With its secrets read.
   private mutating func planDeparture(
-    of node: DeploymentNode, discarding: [String], _ deployment: FleetDeployment
+    of node: FleetNode, discarding: [String], fleet: ConnectedFleet
   )
-    async throws(CommandFailure)
+    async throws
   {
-    let next: NextCommands = deployment.next
+    let suggestions: CommandSuggestions = fleet.suggestions
     let severity: Severity? = node.clusterServices.isEmpty ? nil : .warning
     guard !node.system.isWholeSystem else {
       return report.merge(
         node.finding(
           DepartureRules.hostStays,
-          "runs NixOS, where the release is the whole system and cannot be taken off",
+          message: "runs NixOS, where the release is the whole system and cannot be taken off",
           help: Self.helpOnNixOS, severity: severity))
     }
-    guard let answer = survey[node.name] else {
-      if case .failure(let failure) = survey.answers[node.name], failure.isSilence, severity == nil {
+    guard let answer = snapshot[node.name] else {
+      if case .failure(let failure) = snapshot.answers[node.name], failure.isSilence, severity == nil {
         report.merge(
-          node.finding(RolloutRules.silentNode, failure.message, help: "start it, then run `\(next.again)`"))
+          node.finding(
+            RolloutRules.silentNode, message: failure.message,
+            help: "start it, then run `\(suggestions.retry)`"))
       }
       let secrets: [String] = node.secrets.files.filter { $0.stored?.isPrivate == true }.names
       return report.merge(
         node.finding(
           DepartureRules.hostStays,
-          "is not reached, and keeps its release, its services and its logins"
+          message: "is not reached, and keeps its release, its services and its logins"
             + (secrets.isEmpty ? "" : ", with the secrets \(secrets.joined(separator: ", "))"),
           help:
-            "if it returns, run `\(next.remove("\(node.name)"))` again; if not, erase its disks or replace those secrets",
+            "if it returns, run `\(suggestions.remove("\(node.name)"))` again; if not, erase its disks or replace those secrets",
           severity: .warning))
     }
-    departure = try await HostDeparture(.remove, node, answer, in: deployment)
+    departure = try await HostDeparture(.remove, node: node, answer: answer, in: fleet)
     report.merge(departure?.report ?? Report())
     // The operator has answered this before the first change.
     guard answer.departure == nil, answer.status?.release != nil else { return }
     report.merge(
-      LastCopyCheck(node: node, answer: answer, deployment: deployment).report(discarding: discarding))
+      LastCopyCheck(node: node, answer: answer, fleet: fleet).report(discarding: discarding))
   }
 
-  private var isAlive: Bool { survey[node.name]?.status?.release != nil }
+  private var isAlive: Bool { snapshot[node.name]?.status?.release != nil }
 
   /// Whether its cluster services have yet to stop.
   private var retires: Bool {
-    isAlive && !node.clusterServices.isEmpty && survey[node.name]?.departure == nil
+    isAlive && !node.clusterServices.isEmpty && snapshot[node.name]?.departure == nil
   }
 
   public var isEmpty: Bool { node.clusterServices.isEmpty && departure?.plan == nil }
 
-  public func summary(_ next: NextCommands) -> String {
-    "removed \(node.name); delete it from the profiles or replace its machine, then run `\(next.command(.deploy))`"
+  public func summary(suggestions: CommandSuggestions) -> String {
+    "removed \(node.name); delete it from the profiles or replace its machine, then run `\(suggestions.command(.deploy))`"
   }
 
   /// The node may have been deleted from `voters` already; its running release still names the group then.
   private var votingGroups: [Name] {
-    let running = survey[node.name]?.status?.groups.filter(\.value.votes).keys.compactMap { Name($0) } ?? []
+    let running = snapshot[node.name]?.status?.groups.filter(\.value.votes).keys.compactMap { Name($0) } ?? []
     return Set(node.groups.map(\.name.value) + running).sorted()
   }
 
@@ -151,11 +157,11 @@ public struct MemberRemoval: FinalPlan {
   private func unknownVote(in group: QuorumGroup, removed: [Name: [Name]]) -> Report {
     let name = group.name.value
     guard !isAlive, !votingGroups.contains(name), removed[node.name] == nil,
-      let size = survey.sizes(of: [group], removed: removed)[name], size > group.voters.count
+      let size = snapshot.groupSizes(of: [group], removed: removed)[name], size > group.voters.count
     else { return Report() }
     return node.finding(
       RolloutRules.majority,
-      "is not in `voters` of group \(name), so later rollouts will still count \(size) voters",
+      message: "is not in `voters` of group \(name), so later rollouts will still count \(size) voters",
       help: "if it voted there, add it to `voters` again until it is removed", severity: .warning)
   }
 
@@ -189,37 +195,38 @@ public struct MemberRemoval: FinalPlan {
   }
 
   /// Removes the member, then stops it: until it is removed, its vote may be needed.
-  public func carryOut(in deployment: FleetDeployment, talk: RolloutTalk)
-    async throws(CommandFailure) -> Report
+  public func execute(with deployer: Deployer, progress: ProgressLog)
+    async throws -> Report
   {
     let changing = tasks.map(\.voter) + (isAlive || departure?.plan != nil ? [node] : [])
-    let leases = try Leases(
-      changing: changing, among: deployment.managedNodes(survey, with: changing), survey: survey,
-      deployment.secrets)
-    let context = try deployment.begin(DeploymentChoices(), talk: talk)
-    var hasLeftClusters: Bool = false
-    let report = await leases.holding(context) {
-      var report = Report()
-      for (task, voter) in tasks where !report.hasErrors {
-        report = await context.run(task, .init(member: node.name), on: voter)
+    let leases = try Leases(forDepartureChanging: changing, in: deployer.fleet, snapshot: snapshot)
+    let context = try deployer.beginRun(options: DeploymentOptions(), progress: progress)
+    var hasLeftClusters = false
+    let report = await leases.whileHeld(context: context) {
+      await FindingCollector.collect { findings throws(PhaseFailure) in
+        for (task, voter) in tasks {
+          try findings.require(await context.runTask(task, invocation: .init(member: node.name), on: voter))
+        }
+        if retires { try findings.require(await retire(context)) }
+        hasLeftClusters = !node.clusterServices.isEmpty
+        if let departure { try findings.require(await departure.execute(context: context)) }
       }
-      if retires, !report.hasErrors { report = await retire(context) }
-      hasLeftClusters = !report.hasErrors && !node.clusterServices.isEmpty
-      guard let departure, !report.hasErrors else { return report }
-      return await departure.carryOut(context)
     }
-    if hasLeftClusters { try deployment.removals.add(node.name, votingIn: votingGroups) }
+    if hasLeftClusters {
+      try RemovalRecord(readingFrom: deployer.fleet).storeRemoval(of: node.name, from: votingGroups)
+    }
     return report
   }
 
-  private func retire(_ context: RunContext) async -> Report {
-    context.tell(node, "stops its cluster services")
-    return await node.attempt(context.next) { () async throws(ConnectionFailure) in
+  private func retire(_ context: ExecutionContext) async -> Report {
+    context.log("stops its cluster services", on: node)
+    return await node.reportingConnectionFailure(suggestions: context.suggestions) {
+      () async throws(ConnectionFailure) in
       let files = node.clusterServices.flatMap(\.memberFiles)
-      return context.refusal(
-        try await context.shell.retire(
-          units: node.clusterUnits, paths: files, stopSeconds: node.stopSeconds, on: node.host), node,
-        "cannot be stopped")
+      return context.findings(
+        for: try await context.shell.retire(
+          units: node.clusterUnits, paths: files, stopSeconds: node.stopSeconds, on: node.host), on: node,
+        message: "cannot be stopped")
     }
   }
 }

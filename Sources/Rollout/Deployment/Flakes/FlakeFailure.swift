@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Diagnostics
 internal import FleetModel
 internal import RolloutPlanning
@@ -25,10 +26,10 @@ struct FlakeFailure: Error, Hashable {
   }
 
   /// One finding for all nodes with the same failure.
-  static func report(_ failures: [Name: FlakeFailure], _ next: NextCommands) -> Report {
+  static func report(_ failures: [Name: FlakeFailure], suggestions: CommandSuggestions) -> Report {
     failures.sorted { $0.key < $1.key }.grouped(by: \.value).reduce(into: Report()) { report, same in
       let subject = "\(same.map(\.key).abridged) \(same.count == 1 ? "has" : "have") no system to deploy"
-      report.merge(same[0].value.finding(subject, again: next.again, node: same[0].key))
+      report.merge(same[0].value.finding(subject, again: suggestions.retry, node: same[0].key))
     }
   }
 }

@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Diagnostics
 internal import Encodings
 internal import FleetModel
@@ -12,13 +13,16 @@ actor FleetFlake {
     case generated(GeneratedFlake, Release)
     /// With the names that nodes have in it.
     case own(OwnFlake, configurations: [Name: String])
-  }
 
-  /// What a configuration says of the machine that it is for.
-  struct Machine: Sendable {
-    /// `aarch64-linux`.
-    let platform: String?
-    let hostName: String?
+    init(of fleet: ConnectedFleet) {
+      guard let directory = fleet.ownFlakeDirectory else {
+        self = .generated(GeneratedFlake(fleet.model, out: fleet.outputDirectory), fleet.model.release)
+        return
+      }
+      self = .own(
+        OwnFlake(directory, secrets: fleet.secretsDirectory, out: fleet.outputDirectory),
+        configurations: fleet.nodes.reduce(into: [:]) { $0[$1.name] = $1.profile.ownConfiguration?.value })
+    }
   }
 
   private let origin: Origin
@@ -28,11 +32,6 @@ actor FleetFlake {
   private var warnings: [Name: [[String]]] = [:]
 
   init(_ origin: Origin) { self.origin = origin }
-
-  /// The directory of the user's flake.
-  nonisolated var ownDirectory: String? {
-    if case .own(let flake, _) = origin { flake.directory } else { nil }
-  }
 
   nonisolated var warning: Diagnostic? {
     if case .generated(let flake, _) = origin { flake.warning } else { nil }
@@ -59,7 +58,7 @@ actor FleetFlake {
     derivations[node] = derivation
     if case .generated(_, let release) = origin { return BuiltRelease(system: path, of: release) }
     var release = BuiltRelease(system: path, of: nil)
-    release.machine = Machine(platform: facts?["platform"]?.text, hostName: facts?["host"]?.text)
+    release.machine = BuiltRelease.Machine(platform: facts?["platform"]?.text, hostName: facts?["host"]?.text)
     return release
   }
 
@@ -86,9 +85,9 @@ actor FleetFlake {
     }
     return all.grouped(by: \.lines).reduce(into: Report()) { report, same in
       let message: String =
-        "Nix says of \(Set(same.map(\.node)).sorted().abridged): \(RolloutTalk.printable(same[0].lines[0]))"
+        "Nix says of \(Set(same.map(\.node)).sorted().abridged): \(terminalSafe(same[0].lines[0]))"
       var finding: Diagnostic = Diagnostic(OwnFlakeRules.nixWarning, message, at: nil, help: nil)
-      finding.quotation = same[0].lines.dropFirst().prefix(20).map(RolloutTalk.printable)
+      finding.quotation = same[0].lines.dropFirst().prefix(20).map(terminalSafe)
       report.add(finding)
     }
   }

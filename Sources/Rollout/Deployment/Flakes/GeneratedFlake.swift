@@ -1,3 +1,4 @@
+internal import FleetAccess
 public import Diagnostics
 internal import Encodings
 public import FleetModel

@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Synchronization
 
 /// What Nix says beside its result. It has no other form for that than these sentences.

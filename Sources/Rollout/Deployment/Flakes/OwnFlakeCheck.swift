@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Bundles
 internal import Diagnostics
 internal import FleetModel
@@ -9,27 +10,28 @@ internal import RolloutPlanning
 struct OwnFlakeCheck {
   /// Rules that the operator waives.
   let skipped: [String]
-  let next: NextCommands
+  let suggestions: CommandSuggestions
 
   func report(on steps: some Sequence<DeploymentStep>) -> Report {
     var report = Report()
-    for step in steps.sorted(by: { $0.node.name < $1.node.name }) where step.bringsOtherRelease {
+    for step in steps.sorted(by: { $0.node.name < $1.node.name }) where step.changesRelease {
       guard let machine = step.node.release?.machine, let answer = step.answer,
         !step.node.identityFindings(answer).hasErrors
       else { continue }
-      report.merge(mismatch(of: machine, step.node, answer))
+      report.merge(mismatch(of: machine, node: step.node, answer: answer))
     }
     return report
   }
 
-  private func mismatch(of machine: FleetFlake.Machine, _ node: DeploymentNode, _ answer: NodeAnswer)
+  private func mismatch(of machine: BuiltRelease.Machine, node: FleetNode, answer: NodeAnswer)
     -> Report
   {
     let check = "check `access.ssh` and `configuration` of the node"
     if let platform = machine.platform, Self.family(platform) != Self.family(answer.architecture) {
       return node.finding(
         RolloutRules.wrongNode,
-        "is reached at a machine with the architecture \(answer.architecture), but its configuration is for \(platform)",
+        message:
+          "is reached at a machine with the architecture \(answer.architecture), but its configuration is for \(platform)",
         help: check + ", and nixpkgs.hostPlatform in the flake")
     }
     guard let wanted = Self.label(machine.hostName), let found = Self.label(answer.hostName), wanted != found,
@@ -37,8 +39,8 @@ struct OwnFlakeCheck {
     else { return Report() }
     return node.finding(
       RolloutRules.wrongNode,
-      "is reached at a machine named \(found), but its configuration is for \(wanted)",
-      help: check + "; to rename the machine, run `\(next.again) --skip \(NodeRule.node.rawValue)`")
+      message: "is reached at a machine named \(found), but its configuration is for \(wanted)",
+      help: check + "; to rename the machine, run `\(suggestions.retry) --skip \(NodeRule.node.rawValue)`")
   }
 
   /// What a platform of Nix and `uname -m` have in common.

@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Bundles
 internal import Diagnostics
 internal import FleetModel
@@ -8,7 +9,7 @@ internal import RolloutPlanning
 struct CheckoutCheck {
   let plan: DeploymentPlan
   let fleet: Fleet
-  let next: NextCommands
+  let suggestions: CommandSuggestions
   /// Nodes that refuse the release for its sequence, which says the same.
   let refusing: Set<String>
 
@@ -25,13 +26,13 @@ struct CheckoutCheck {
     var report: Report = Report()
     // A resumed rollout brings what was built before, whatever is checked out now.
     let origins: [(step: DeploymentStep, change: NodeChange)] = steps.filter {
-      $0.bringsOtherRelease && !plan.choices.resumes
+      $0.changesRelease && !plan.options.isResuming
     }
     .compactMap { step in step.answer?.history.origin.map { (step, $0) } }
     .filter { checkout.numbersRelease || !checkout.hasMade($0.change) }
     for same in origins.grouped(by: \.change.commit) {
       report.merge(loss(of: same[0].change, on: same.map(\.step.node.name)))
-      report.merge(missingTag(of: same[0].change, same[0].step))
+      report.merge(missingTag(of: same[0].change, step: same[0].step))
     }
     report.merge(returningKeys(steps))
     return report
@@ -56,56 +57,57 @@ struct CheckoutCheck {
         false)
     case .lacks:
       let waiver: String = NodeRule.otherSet.rawValue
-      let isWaived: Bool = plan.choices.allowsDowngrade || plan.choices.skipped.contains(waiver)
+      let isWaived: Bool = plan.options.allowsDowngrade || plan.options.skippedRules.contains(waiver)
       let lost: String =
         checkout.commits(lostWith: commit.id).map {
           "the nodes would lose: "
-            + RolloutTalk.printable($0.map { "\"\($0.prefix(80))\"" }.abridged(to: Self.listed))
+            + terminalSafe($0.map { "\"\($0.prefix(80))\"" }.abridged(to: Self.listed))
         } ?? "git does not have that commit here: `git fetch` gets it once it is pushed"
       // With numbers in fleet.yaml, a higher one says that the release is meant to follow.
       let isRefused: Bool = !isWaived && (checkout.numbersRelease || fleet.hasOwnFlake)
       let remedy: String =
         isRefused
-        ? "; pull or merge, then run `\(next.again)`; after a squash merge, or to drop it, run `\(next.again) --skip \(waiver)`"
+        ? "; pull or merge, then run `\(suggestions.retry)`; after a squash merge, or to drop it, run `\(suggestions.retry) --skip \(waiver)`"
         : ""
       return finding("lacks the commit", lost + remedy, isRefused)
     }
   }
 
   /// Two clones that name one commit differently would replace each other's release for ever.
-  private func missingTag(of change: NodeChange, _ step: DeploymentStep) -> Report {
+  private func missingTag(of change: NodeChange, step: DeploymentStep) -> Report {
     guard checkout.numbersRelease, let commit = checkout.commit, !commit.isDirty, commit == change.commit,
-      let version = step.next?.version, commit.isNamed(version), !commit.isNamed(change.to.version)
+      let version = step.targetRelease?.version, commit.isNamed(version), !commit.isNamed(change.to.version)
     else { return Report() }
     return step.node.finding(
       CheckoutRules.stale,
-      "runs this commit as \(RolloutTalk.printable(change.to.version)), and this checkout lacks that tag",
+      message: "runs this commit as \(terminalSafe(change.to.version)), and this checkout lacks that tag",
       help: "run `git fetch --tags`; in CI, fetch the whole history", severity: .warning)
   }
 
   private func returningKeys(_ steps: [DeploymentStep]) -> Report {
-    guard !plan.choices.skipped.contains(NodeRule.formerKey.rawValue) else { return Report() }
+    guard !plan.options.skippedRules.contains(NodeRule.formerKey.rawValue) else { return Report() }
     var (report, known): (Report, [String: Ancestry]) = (Report(), [:])
     for step in steps where step.preview?.refusals.contains(where: { $0.rule == .formerKey }) != true {
       for (key, removal) in removedKeys(of: step) {
         let ancestry: Ancestry = known[removal.run.id] ?? checkout.ancestry(of: removal)
         known[removal.run.id] = ancestry
-        let isBack: Bool = step.rollback != nil || (step.next?.sequence ?? .max) < (removal.to.sequence ?? 0)
+        let isBack: Bool =
+          step.rollbackTarget != nil || (step.targetRelease?.sequence ?? .max) < (removal.to.sequence ?? 0)
         // Whoever has the removal has added the key again on purpose.
         let hasRemoval: Bool =
           ancestry == .contains && removal.commit?.isDirty == false
           || ancestry != .lacks && checkout.hasMade(removal)
         guard isBack || !hasRemoval else { continue }
         let refusal: NodeRefusal = NodeRefusal(
-          .formerKey, "it admits the key \(RolloutTalk.printable(key)), which was removed \(removal.author)",
-          help: step.rollback == nil
+          .formerKey, "it admits the key \(terminalSafe(key)), which was removed \(removal.author)",
+          help: step.rollbackTarget == nil
             ? "pull, or delete that key from `access`" : "deploy a later release instead")
         let isRefused: Bool = isBack || ancestry != .unknown
         report.merge(
           step.node.finding(
             RolloutRules.refused,
-            "\(isRefused ? "refuses the release" : "gets a doubtful release"): \(refusal.text)",
-            help: isRefused ? refusal.help(next) : "check that it is meant to come back",
+            message: "\(isRefused ? "refuses the release" : "gets a doubtful release"): \(refusal.text)",
+            help: isRefused ? refusal.help(suggestions) : "check that it is meant to come back",
             severity: isRefused ? nil : .warning))
         break
       }
@@ -117,9 +119,9 @@ struct CheckoutCheck {
   private func removedKeys(of step: DeploymentStep) -> [(key: String, removal: NodeChange)] {
     guard let history = step.answer?.history else { return [] }
     var keys: [(fingerprint: String, label: String)] = []
-    if step.bringsOtherRelease, !plan.choices.resumes {
-      keys = step.node.logins.map { ($0.fingerprint, $0.label) }
-    } else if let target = step.rollback, target.details == nil {
+    if step.changesRelease, !plan.options.isResuming {
+      keys = step.node.loginKeys.map { ($0.fingerprint, $0.label) }
+    } else if let target = step.rollbackTarget, target.details == nil {
       keys = (history.deployment(of: target.release)?.logins ?? []).map { ($0, $0) }
     }
     return keys.compactMap { key in history.removal(ofLogin: key.fingerprint).map { (key.label, $0) } }

@@ -1,3 +1,4 @@
+public import FleetAccess
 public import Diagnostics
 public import Encodings
 public import FleetModel
@@ -13,23 +14,23 @@ public struct FleetHistory: Sendable {
   private var nodes: [(name: Name, answer: NodeAnswer, kept: [NodeStatus.Release])] = []
 
   /// Asks these nodes.
-  public init(of names: [Name], in deployment: FleetDeployment) async {
-    fleet = deployment.fleet.name.value
+  public init(of names: [Name], in fleet: ConnectedFleet) async {
+    self.fleet = fleet.name
     let chosen = Set(names)
-    let asked = deployment.nodes.filter { chosen.contains($0.name) }
-    let survey = await FleetSurvey(asked, deployment.shell)
-    let kept = await deployment.keptReleases(on: asked, survey)
+    let asked = fleet.nodes.filter { chosen.contains($0.name) }
+    let snapshot = await FleetSnapshot(querying: asked, shell: fleet.shell)
+    let kept = await RollbackResolver(fleet: fleet, snapshot: snapshot).fetchKeptReleases(on: asked)
     for node in asked {
-      switch survey.answers[node.name] {
+      switch snapshot.answers[node.name] {
       case nil: break
-      case .failure(let failure): report.merge(node.finding(failure, deployment.next))
+      case .failure(let failure): report.merge(node.finding(for: failure, suggestions: fleet.suggestions))
       case .success(let answer):
         let identity = node.identityFindings(answer)
         report.merge(identity)
         if !identity.hasErrors, answer.status?.release != nil, kept[node.name] == nil {
           report.merge(
             node.finding(
-              HistoryRules.notKept, "cannot list the releases that it keeps",
+              HistoryRules.notKept, message: "cannot list the releases that it keeps",
               help: "run `imagegen-install releases` on the node to see why", severity: .warning))
         }
         let usable = (kept[node.name] ?? []).filter { $0.details?.problem == nil }.map(\.release)
@@ -48,10 +49,10 @@ public struct FleetHistory: Sendable {
       )
     }
     let lines = states.grouped(by: \.text).map {
-      RolloutTalk.printable("\($0.map(\.name).listed): \($0[0].text)")
+      terminalSafe("\($0.map(\.name).listed): \($0[0].text)")
     }
     let runs = Set(nodes.flatMap(\.answer.history.changes).map(\.run.id)).count
-    return "\(fleet): \(DeploymentPlan.count(runs, "run")) recorded\n" + lines.map { "  \($0)\n" }.joined()
+    return "\(fleet): \(countPhrase(runs, noun: "run")) recorded\n" + lines.map { "  \($0)\n" }.joined()
   }
 
   /// A heading, then a row for each run and result, the latest run first.
@@ -68,7 +69,7 @@ public struct FleetHistory: Sendable {
       }
     }
     let heading = ["TIME", "ACTION", "VERSION", "COMMIT", "OPERATOR", "RESULT", "NODES", ""]
-    return rows.isEmpty ? [] : [heading] + rows.map { $0.map(RolloutTalk.printable) }
+    return rows.isEmpty ? [] : [heading] + rows.map { $0.map(terminalSafe) }
   }
 
   private static func cells(of change: NodeChange) -> [String] {

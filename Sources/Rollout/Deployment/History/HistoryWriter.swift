@@ -1,66 +1,78 @@
+internal import FleetAccess
 internal import Diagnostics
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
 internal import SecretStore
 
-/// Tells the nodes what a run does to them. A node that cannot write it down still changes: a full disk may be why.
+/// Records a run in the history of its nodes. A node that cannot write its history still changes, because a full disk
+/// may be the reason for the change.
 struct HistoryWriter: Sendable {
   let plan: DeploymentPlan
   let run: NodeChange.Run
-  let context: RunContext
+  let context: ExecutionContext
 
-  /// Records the plan before the work, and its failures afterwards. The switches record themselves.
-  func recording(_ work: () async -> Report) async -> Report {
-    let (hasTasks, changing) = (plan.hasFinalTasks, plan.steps.values.map(\.node))
-    await record(on: changing) { node in
+  /// The errors that count as a node's own failure. Other errors are about nodes that wait for their turn, or that
+  /// cannot be reached.
+  private static let failureCodes: [Code] = [
+    RolloutRules.failed, RolloutRules.refused, RolloutRules.task, RolloutRules.unhealthy, StackRules.invalid,
+    StackRules.failedTwin,
+  ].map(\.code)
+  private static let reasonLengthLimit: Int = 500
+
+  private var changingNodes: [FleetNode] { plan.steps.values.map(\.node) }
+
+  /// Records each node's step before the first node changes. The switches then record their own progress.
+  func recordPlan() async {
+    let hasTasks = plan.hasFinalTasks
+    await recordEvents(on: changingNodes) { node in
       plan.steps[node.name].flatMap { change(of: $0, hasTasks: hasTasks) }.map(HistoryEvent.planned)
     }
-    let report = await work()
-    // The other findings are about nodes that wait for their turn, or that cannot be reached.
-    let failures = [
-      RolloutRules.failed, RolloutRules.refused, RolloutRules.task, RolloutRules.unhealthy,
-      StackRules.invalid, StackRules.failedTwin,
-    ].map(
-      \.code)
-    let causes = report.errors.diagnostics.filter { failures.contains($0.code) }
-    await record(on: changing) { node in
-      causes.first { $0.node == node.name.description }.map {
-        HistoryEvent.reached(.failed, run: run.id, reason: String($0.message.prefix(500)))
-      }
-    }
-    if hasTasks, !report.hasErrors {
-      let owing = plan.nodes.filter {
-        plan.steps[$0.name] != nil || plan.survey?[$0.name]?.history.owesTasks == true
-      }
-      await record(on: owing) { _ in .tasksDone }
-    }
-    return report
   }
 
-  private func record(
-    on nodes: [DeploymentNode], _ event: @escaping @Sendable (DeploymentNode) -> HistoryEvent?
+  /// Records which nodes have failed or, after a success, that the final tasks have run.
+  func recordResult(_ report: Report) async {
+    let failures = report.errors.diagnostics.filter { Self.failureCodes.contains($0.code) }
+    await recordEvents(on: changingNodes) { node in
+      guard let failure = failures.first(where: { $0.node == node.name.description }) else { return nil }
+      return .reached(.failed, run: run.id, reason: String(failure.message.prefix(Self.reasonLengthLimit)))
+    }
+    guard plan.hasFinalTasks, !report.hasErrors else { return }
+    let owingNodes = plan.nodes.filter { node in
+      plan.steps[node.name] != nil || plan.snapshot?[node.name]?.history.owesTasks == true
+    }
+    await recordEvents(on: owingNodes) { _ in .tasksDone }
+  }
+
+  /// Adds the event that `makeEvent` returns to the history of each node. A failure is only logged.
+  private func recordEvents(
+    on nodes: [FleetNode], _ makeEvent: @escaping @Sendable (FleetNode) -> HistoryEvent?
   ) async {
-    _ = await FleetSurvey.each(nodes) { node in
-      if let event = event(node) { await context.record(event, on: node) }
+    _ = await nodes.mapConcurrently { node in
+      guard let event = makeEvent(node) else { return }
+      var outcome = try? await context.shell.run(.record(event), on: node.host)
+      // The shared connection may not have survived the switch.
+      if outcome == nil { outcome = try? await context.shell.run(.record(event), on: node.host) }
+      if outcome?.isDone != true { context.logHistoryError(outcome?.message ?? "no answer", on: node) }
     }
   }
 
+  /// Returns the history entry for a step, or `nil` if the step does not switch the node.
   private func change(of step: DeploymentStep, hasTasks: Bool) -> NodeChange? {
-    guard step.switches, let release = step.next, step.answer != nil else { return nil }
+    guard step.needsSwitch, let release = step.targetRelease, step.answer != nil else { return nil }
     let action: NodeChange.Action =
-      if step.rollback != nil {
+      if step.rollbackTarget != nil {
         .rollback
       } else if step.action == .upgrade {
         .upgrade
       } else if case .restart = step.action {
         .restart
-      } else if step.bringsOtherRelease {
+      } else if step.changesRelease {
         .deploy
       } else {
-        step.secrets.isEmpty ? .repair : .secrets
+        step.changedSecrets.isEmpty ? .repair : .secrets
       }
-    var change = NodeChange(run, action, from: step.former, to: release)
+    var change = NodeChange(run, action, from: step.currentRelease, to: release)
     change.commit = plan.commit(of: step)
     let delivery = SecretDelivery(step)
     change.secrets = delivery.files.filter { $0.stored != nil && delivery.replaces($0) }.names
@@ -73,35 +85,9 @@ struct HistoryWriter: Sendable {
     if step.action == .install {
       change.readings = step.node.readings.compactMapValues(\.key)
       change.addresses = plan.moves.records[step.node.name] ?? [:]
-      change.logins = Set(step.node.logins.map(\.fingerprint)).sorted()
+      change.logins = Set(step.node.loginKeys.map(\.fingerprint)).sorted()
     }
     change.owesTasks = hasTasks && step.sendsSecrets
     return change
-  }
-}
-
-extension DeploymentPlan {
-  /// Where a step's release comes from. What was built before is not of the commit that is checked out now.
-  func commit(of step: DeploymentStep) -> NodeChange.Commit? {
-    guard choices.resumes || choices.goal != .release else { return checkout.commit }
-    return step.answer?.history.changes.last { $0.action == .deploy && $0.to.isSame(as: step.next) }?.commit
-  }
-}
-
-extension RunContext {
-  func record(_ event: HistoryEvent, on node: DeploymentNode) async {
-    // The shared connection may not have survived the switch.
-    var outcome = try? await shell.run(.record(event), on: node.host)
-    if outcome == nil { outcome = try? await shell.run(.record(event), on: node.host) }
-    if outcome?.isDone != true { tell(node, unrecorded: outcome?.message ?? "no answer") }
-  }
-
-  /// The commands that add how far this run is; none if it is not recorded.
-  func recording(_ result: NodeChange.Result) -> [NodeCommand] {
-    recordedRun.map { [.record(.reached(result, run: $0))] } ?? []
-  }
-
-  func tell(_ node: DeploymentNode, unrecorded cause: String) {
-    tell(node, "cannot add to its history: \(cause)")
   }
 }

@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 
@@ -29,10 +30,10 @@ struct RollbackScope {
   /// Whether sequences order the releases. Otherwise only the history does, whatever sequences the nodes once had.
   private let isNumbered: Bool
 
-  init(_ survey: FleetSurvey, kept: [Name: [RollbackTarget]], isNumbered: Bool) {
+  init(_ snapshot: FleetSnapshot, kept: [Name: [RollbackTarget]], isNumbered: Bool) {
     self.isNumbered = isNumbered
-    nodes = survey.answers.keys.sorted().compactMap { name in
-      guard let answer = survey[name], !answer.isRemoved, let status = answer.status,
+    nodes = snapshot.answers.keys.sorted().compactMap { name in
+      guard let answer = snapshot[name], !answer.isRemoved, let status = answer.status,
         let active = status.release
       else { return nil }
       return Node(
@@ -101,7 +102,8 @@ struct RollbackScope {
       }
     if let record, isOnlyWitness(record) {
       return nodes.compactMap { node -> Move? in
-        guard let entry = record[node.name], entry.digest == node.active.digest, let former = entry.former
+        guard let entry = record[node.name], entry.digest == node.active.digest,
+          let former = entry.previousDigest
         else { return nil }
         return (node.name, node.kept.first { $0.release.digest == former } ?? node.predecessor)
       }
@@ -123,7 +125,9 @@ struct RollbackScope {
   private func isOnlyWitness(_ record: RunRecord) -> Bool {
     nodes.allSatisfy { node in
       !node.history.changes.contains { $0.run.rollout == record.rollout }
-        && record[node.name].map { $0.digest == node.active.digest || $0.former == node.active.digest }
+        && record[node.name].map {
+          $0.digest == node.active.digest || $0.previousDigest == node.active.digest
+        }
           ?? true
     }
   }

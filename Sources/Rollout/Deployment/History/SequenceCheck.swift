@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Bundles
 internal import Diagnostics
 internal import FleetModel
@@ -8,7 +9,7 @@ internal import RolloutPlanning
 /// Holds the releases of a plan against what the nodes ran, and who brought that.
 struct SequenceCheck {
   let plan: DeploymentPlan
-  let next: NextCommands
+  let suggestions: CommandSuggestions
 
   var report: Report {
     var (report, warned) = (Report(), Set<Code>())
@@ -23,38 +24,40 @@ struct SequenceCheck {
   }
 
   private func findings(of step: DeploymentStep) -> Report {
-    guard let answer = step.answer, let status = answer.status, let release = step.next,
-      step.bringsOtherRelease, !step.node.identityFindings(answer).hasErrors
+    guard let answer = step.answer, let status = answer.status, let release = step.targetRelease,
+      step.changesRelease, !step.node.identityFindings(answer).hasErrors
     else { return Report() }
     let origin = answer.history.origin
     let credit = origin.map { "; \($0.to.version) was \($0.credit)" } ?? ""
-    if let sequence = release.sequence, sequence < status.floor, !plan.choices.allowsDowngrade {
+    if let sequence = release.sequence, sequence < status.floor, !plan.options.allowsDowngrade {
       return refusal(
         .floor,
         "sequence \(sequence) is lower than \(status.floor), which was already active on this node\(credit)",
-        step)
+        step: step)
     }
     if plan.checkout.numbersRelease, let origin, origin.to.sequence == release.sequence,
-      let problem = loss(of: origin), !plan.choices.allowsDowngrade
+      let problem = loss(of: origin), !plan.options.allowsDowngrade
     {
-      return refusal(.floor, problem + credit, step)
+      return refusal(.floor, problem + credit, step: step)
     }
-    guard let sequence = release.sequence, step.former?.sequence == sequence, step.isContentKnown,
+    guard let sequence = release.sequence, step.currentRelease?.sequence == sequence, step.isContentKnown,
       !plan.checkout.numbersRelease
     else {
       guard let rollback = answer.history.rollback(from: release) else { return Report() }
       return step.node.finding(
-        HistoryRules.takenBack, "gets \(release.version) again, which was rolled back \(rollback.author)",
+        HistoryRules.takenBack,
+        message: "gets \(release.version) again, which was rolled back \(rollback.author)",
         help:
           "fix or revert the change in the \(release.sequence == nil ? "flake" : "profiles") first, unless the release was not at fault"
       )
     }
-    if let origin, isForeign(origin), !plan.choices.skipped.contains(NodeRule.otherSet.rawValue) {
+    if let origin, isForeign(origin), !plan.options.skippedRules.contains(NodeRule.otherSet.rawValue) {
       return refusal(
-        .otherSet, "another checkout has deployed other content with sequence \(sequence)\(credit)", step)
+        .otherSet, "another checkout has deployed other content with sequence \(sequence)\(credit)",
+        step: step)
     }
     return step.node.finding(
-      HistoryRules.sameSequence, "gets other content under the same sequence \(sequence)",
+      HistoryRules.sameSequence, message: "gets other content under the same sequence \(sequence)",
       help: "increase release.version and release.sequence in fleet.yaml for every change")
   }
 
@@ -77,11 +80,11 @@ struct SequenceCheck {
   }
 
   /// In the installer's form, unless that has said it.
-  private func refusal(_ rule: NodeRule, _ message: String, _ step: DeploymentStep) -> Report {
+  private func refusal(_ rule: NodeRule, _ message: String, step: DeploymentStep) -> Report {
     guard step.preview?.refusals.contains(where: { $0.rule == rule }) != true else { return Report() }
     let refusal = NodeRefusal(
       rule, message, help: "merge that change if you lack it, and increase release.sequence in fleet.yaml")
     return step.node.finding(
-      RolloutRules.refused, "refuses the release: \(refusal.text)", help: refusal.help(next))
+      RolloutRules.refused, message: "refuses the release: \(refusal.text)", help: refusal.help(suggestions))
   }
 }

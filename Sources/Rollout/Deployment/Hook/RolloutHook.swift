@@ -1,3 +1,4 @@
+public import FleetAccess
 public import Diagnostics
 public import Encodings
 internal import FleetModel
@@ -45,13 +46,13 @@ public struct RolloutHook: Sendable {
   }
 
   /// Gives it the result. A failure is a warning: the nodes are as they are.
-  public func run(with result: JSONValue, talk: RolloutTalk) async -> Report {
+  public func run(with result: JSONValue, progress: ProgressLog) async -> Report {
     let clock = Stopwatch()
     // timeout(1) gives the hook a process group of its own, and so ends the programs that it has started, too.
     let words = ["env", "--chdir", directory, "timeout", "--signal=KILL", "\(seconds)", path] + arguments
     let ended: HostProgram.Result
     do throws(HostError) {
-      ended = try await talk.waiting(fleet, for: "the hook") { () async throws(HostError) in
+      ended = try await progress.whileWaiting(on: fleet, for: "the hook") { () async throws(HostError) in
         try await HostProgram.runAside(words, input: result.compact + [10], seconds: seconds + 10)
       }
     } catch {
@@ -61,7 +62,7 @@ public struct RolloutHook: Sendable {
       String(decoding: $0.prefix(500), as: UTF8.self)
     }
     guard ended.status != 0 else {
-      for line in lines { talk.tell("hook: | " + line) }
+      for line in lines { progress.log("hook: | " + line) }
       return Report()
     }
     return failure(

@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import FleetModel
 
 /// Which addresses of the fleet's nodes the release of a node has.
@@ -5,10 +6,10 @@ struct AddressBook {
   /// A node that knows more peers than this records none: the histories of a large fleet would grow quadratically.
   private static let mostPeers: Int = 100
 
-  private var runners: [Name: [DeploymentNode]] = [:]
+  private var runners: [Name: [FleetNode]] = [:]
   private var owners: [IPAddress: Name] = [:]
 
-  init(_ nodes: [DeploymentNode]) {
+  init(_ nodes: [FleetNode]) {
     for node in nodes {
       for service in node.services { runners[service.name, default: []].append(node) }
       for own in node.profile.addresses { owners[own.address.value] = node.name }
@@ -16,7 +17,7 @@ struct AddressBook {
   }
 
   /// See `NodeChange.addresses`.
-  func record(of node: DeploymentNode) -> [String: [String]] {
+  func record(of node: FleetNode) -> [String: [String]] {
     var peers: Set<IPAddress> = Set(node.profile.hosts.map(\.address.value))
     for (service, networks) in node.profile.services.flatMap(\.references) {
       for peer in runners[service] ?? [] where peers.count <= Self.mostPeers {

@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Bundles
 internal import FleetModel
 internal import NodeConnections
@@ -10,17 +11,17 @@ struct FleetMoves: Sendable {
   /// For the history of each node that gets a release: see `NodeChange.addresses`.
   private(set) var records: [Name: [String: [String]]] = [:]
   /// Also has the nodes that the command does not name, as far as they matter here.
-  private(set) var survey: FleetSurvey = FleetSurvey()
+  private(set) var snapshot: FleetSnapshot = FleetSnapshot()
   /// The most important first.
   private(set) var precedences: [Precedence] = []
 
   /// Nothing moves.
   init() {}
 
-  init(_ nodes: [DeploymentNode], _ survey: FleetSurvey, steps: [Name: DeploymentStep], isRollback: Bool) {
-    let all: [Placement] = Placement.all(on: nodes, survey, steps: steps)
+  init(_ nodes: [FleetNode], snapshot: FleetSnapshot, steps: [Name: DeploymentStep], isRollback: Bool) {
+    let all: [Placement] = Placement.all(on: nodes, snapshot: snapshot, steps: steps)
     let book: AddressBook = AddressBook(nodes)
-    self.survey = survey
+    self.snapshot = snapshot
     services = all.filter { !$0.isCluster }.map { ServiceMove($0, among: all) }
     records = steps.filter { $0.value.action == .install }.mapValues { book.record(of: $0.node) }
     addresses = NewAddress.all(in: steps, records: records, of: nodes)
@@ -32,7 +33,8 @@ struct FleetMoves: Sendable {
     guard !moving.isEmpty || !renumbered.isEmpty else { return }
     let required = { (providing: (Placement) -> Set<Name>) -> [Precedence] in
       all.map { service in
-        let needing: Set<Name> = Set(nodes.filter { $0.needs.contains(service.name) }.map(\.name))
+        let needing: Set<Name> = Set(
+          nodes.filter { $0.remoteDependencies.contains(service.name) }.map(\.name))
         return isRollback
           ? Precedence(needing, before: providing(service)) : Precedence(providing(service), before: needing)
       }
@@ -56,43 +58,13 @@ struct FleetMoves: Sendable {
     return (arriving.flatMap { $0.units.union($0.sockets) }.sorted(), Set(callers.flatMap(\.units)).sorted())
   }
 
-  fileprivate func concerns(_ node: Name) -> Bool {
+  /// Returns whether the node's state matters to a move or to a new address.
+  func concerns(_ node: Name) -> Bool {
     addresses.contains { $0.owner.name == node }
       || services.contains { move in
         // Any node may have the other copy of the data.
         move.service.hasData && !move.service.arriving.isEmpty
           || !move.service.leaving.isEmpty && move.service.planned.union(move.calling).contains(node)
       }
-  }
-}
-
-extension FleetDeployment {
-  /// Finds what these steps move, and asks the other nodes that this concerns.
-  func moves(
-    in steps: [Name: DeploymentStep], _ survey: FleetSurvey?, _ choices: DeploymentChoices,
-    _ talk: RolloutTalk
-  ) async
-    -> FleetMoves
-  {
-    let isRollback: Bool = choices.goal == .rollback
-    guard var survey, choices.goal == .release || isRollback else { return FleetMoves() }
-    let first: FleetMoves = FleetMoves(nodes, survey, steps: steps, isRollback: isRollback)
-    let others: [DeploymentNode] = nodes.filter {
-      survey.answers[$0.name] == nil && !choices.without.contains($0.name) && $0.placeholders.isEmpty
-        && first.concerns($0.name)
-    }
-    guard !others.isEmpty else { return first }
-    survey.answers.merge(await FleetSurvey(others, shell, talk: talk).answers) { $1 }
-    return FleetMoves(nodes, survey, steps: steps, isRollback: isRollback)
-  }
-
-  /// Nodes that have a service which is not ready yet, while its former node still serves. A first release stays when it
-  /// fails, so the next rollout has to wait for it again.
-  func awaitedNodes(_ survey: FleetSurvey?) -> Set<Name> {
-    guard let survey else { return [] }
-    let unfinished: [Placement] = Placement.all(on: nodes, survey, steps: [:]).filter {
-      !$0.isCluster && !$0.serving.isSubset(of: $0.planned)
-    }
-    return Set(unfinished.flatMap { $0.planned.subtracting($0.serving) })
   }
 }

@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Diagnostics
 internal import Encodings
 internal import FleetModel
@@ -11,11 +12,11 @@ struct MoveCheck {
 
   init(_ plan: DeploymentPlan) {
     self.plan = plan
-    for (index, wave) in plan.rollout.waves.enumerated() { for node in wave.nodes { waves[node] = index } }
+    for (index, wave) in plan.schedule.waves.enumerated() { for node in wave.nodes { waves[node] = index } }
   }
 
   private var moves: [ServiceMove] { waves.isEmpty ? [] : plan.moves.services }
-  private var isRollback: Bool { plan.choices.goal == .rollback }
+  private var isRollback: Bool { plan.options.goal == .rollback }
 
   /// A node without a step comes after all others.
   private func turn(_ node: Name) -> Int { waves[node] ?? .max }
@@ -63,10 +64,10 @@ struct MoveCheck {
 
   private func lateCall(_ move: ServiceMove) -> String? {
     let service: Placement = move.service
-    let sequence = { (node: Name) -> Int? in plan.moves.survey[node]?.status?.release?.sequence }
+    let sequence = { (node: Name) -> Int? in plan.moves.snapshot[node]?.status?.release?.sequence }
     for old in service.leaving.intersection(service.serving).sorted() where !service.after.isEmpty {
       let late: [Name] = move.calling.sorted().filter { caller in
-        if plan.choices.nodes.contains(caller) { return caller != old && waves[caller] ?? -1 >= turn(old) }
+        if plan.options.nodes.contains(caller) { return caller != old && waves[caller] ?? -1 >= turn(old) }
         guard let own = sequence(caller), let other = sequence(old) else { return true }
         return isRollback ? own >= other : own <= other
       }
@@ -78,7 +79,7 @@ struct MoveCheck {
   }
 
   /// Services with data that would run on their old node and their new one.
-  func report(in fleet: Fleet, _ next: NextCommands) -> Report {
+  func report(in fleet: Fleet, suggestions: CommandSuggestions) -> Report {
     var report: Report = Report()
     for service in moves.map(\.service) where service.hasData {
       guard let new = service.arriving.sorted().min(by: { turn($0) < turn($1) }) else { continue }
@@ -93,7 +94,7 @@ struct MoveCheck {
           Diagnostic(
             MoveRules.twoCopies,
             "\(service.name) has data, and would start on \(new) while it runs on \(old)",
-            at: nil, help: "stop it first with `\(next.run(stop, on: old.description))`",
+            at: nil, help: "stop it first with `\(suggestions.run(stop, on: old.description))`",
             severity: isRollback ? .warning : fleet.compatibility.severity(of: MoveRules.twoCopies),
             node: new.description))
       }

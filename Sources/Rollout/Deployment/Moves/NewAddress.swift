@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Bundles
 internal import Diagnostics
 internal import FleetModel
@@ -8,7 +9,7 @@ internal import RolloutPlanning
 /// machines, as a machine behind NAT never has its address.
 struct NewAddress: Sendable {
   let address: IPAddress
-  let owner: DeploymentNode
+  let owner: FleetNode
   /// The steps that bring it to other nodes.
   private(set) var peers: [DeploymentStep] = []
   /// Whether a release loses another address of that node for it.
@@ -16,16 +17,16 @@ struct NewAddress: Sendable {
 
   /// In order of address.
   static func all(
-    in steps: [Name: DeploymentStep], records: [Name: [String: [String]]], of nodes: [DeploymentNode]
+    in steps: [Name: DeploymentStep], records: [Name: [String: [String]]], of nodes: [FleetNode]
   )
     -> [NewAddress]
   {
-    let owners: [String: DeploymentNode] = nodes.reduce(into: [:]) { $0[$1.name.description] = $1 }
+    let owners: [String: FleetNode] = nodes.reduce(into: [:]) { $0[$1.name.description] = $1 }
     var found: [IPAddress: NewAddress] = [:]
     for step in nodes.compactMap({ steps[$0.name] }) {
       guard let history = step.answer?.history else { continue }
-      let former: [String: [String]] = history.addresses(of: step.former)
-      for (name, texts) in records[step.node.name] ?? history.addresses(of: step.next) {
+      let former: [String: [String]] = history.addresses(of: step.currentRelease)
+      for (name, texts) in records[step.node.name] ?? history.addresses(of: step.targetRelease) {
         guard let owner = owners[name] else { continue }
         let known: [String] = former[name] ?? []
         for address in texts.filter({ !known.contains($0) }).compactMap({ IPAddress($0) }) {
@@ -39,9 +40,9 @@ struct NewAddress: Sendable {
     return found.values.sorted { $0.address < $1.address }
   }
 
-  func findings(in plan: DeploymentPlan, of fleet: Fleet, _ next: NextCommands) -> Report {
-    guard !plan.choices.skipped.contains(NodeRule.address.rawValue),
-      let (problem, help, isCertain) = obstacle(in: plan, next)
+  func findings(in plan: DeploymentPlan, of fleet: Fleet, suggestions: CommandSuggestions) -> Report {
+    guard !plan.options.skippedRules.contains(NodeRule.address.rawValue),
+      let (problem, help, isCertain) = obstacle(in: plan, suggestions: suggestions)
     else { return Report() }
     let users: String = peers.isEmpty ? "" : ", which \(peers.map(\.node.name).abridged) would get"
     return Report(
@@ -49,26 +50,26 @@ struct NewAddress: Sendable {
         MoveRules.missingAddress, "\(owner.name) \(problem) address \(address)\(users)",
         at: declared?.address.span,
         help: help,
-        severity: isCertain && plan.choices.goal == .release
+        severity: isCertain && plan.options.goal == .release
           ? fleet.compatibility.severity(of: MoveRules.missingAddress) : .warning,
         node: owner.name.description))
   }
 
   private var declared: LinkAddress? { owner.profile.addresses.first { $0.address.value == address } }
 
-  private func obstacle(in plan: DeploymentPlan, _ next: NextCommands) -> (
+  private func obstacle(in plan: DeploymentPlan, suggestions: CommandSuggestions) -> (
     String, help: String, isCertain: Bool
   )? {
-    let skip: String = "run `\(next.again) --skip \(NodeRule.address.rawValue)`"
-    guard let answer = plan.moves.survey[owner.name] else {
+    let skip: String = "run `\(suggestions.retry) --skip \(NodeRule.address.rawValue)`"
+    guard let answer = plan.moves.snapshot[owner.name] else {
       // The plan says itself why a chosen node does not answer.
-      guard !plan.choices.nodes.contains(owner.name), replacesAnother || reachesRunningPeer else {
+      guard !plan.options.nodes.contains(owner.name), replacesAnother || reachesRunningPeer else {
         return nil
       }
       return (
         "cannot be asked whether it has",
-        "run `\(next.command(.status))` to see why; if the address leads to \(owner.name), \(skip)",
-        replacesAnother && !plan.choices.without.contains(owner.name)
+        "run `\(suggestions.command(.status))` to see why; if the address leads to \(owner.name), \(skip)",
+        replacesAnother && !plan.options.excludedNodes.contains(owner.name)
       )
     }
     let present: [IPAddress] = answer.addresses.compactMap { IPAddress($0) }
@@ -79,7 +80,7 @@ struct NewAddress: Sendable {
       return step != nil ? nil : ("does not have", "deploy \(owner.name) too; or \(skip)", replacesAnother)
     }
     if owner.profile.hasNetworkFiles.value {
-      guard !peers.isEmpty, step == nil || plan.choices.reboot != .always else { return nil }
+      guard !peers.isEmpty, step == nil || plan.options.reboot != .always else { return nil }
       return (
         "does not yet have",
         "add the address on the machine first, as `deploy` does not apply network files; or \(skip)",
@@ -109,7 +110,7 @@ struct NewAddress: Sendable {
   /// Without a record, a peer on which nothing changes has had the address before.
   private var reachesRunningPeer: Bool {
     peers.contains {
-      !$0.isFirst && ($0.affectedServices != [] || $0.effect?.changed.contains("etc/hosts") == true)
+      !$0.isFirstRelease && ($0.affectedServices != [] || $0.effect?.changed.contains("etc/hosts") == true)
     }
   }
 }

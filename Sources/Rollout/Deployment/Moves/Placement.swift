@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Bundles
 internal import FleetModel
 internal import NodeConnections
@@ -32,7 +33,7 @@ struct Placement: Sendable {
   var arriving: Set<Name> { touched.intersection(after).subtracting(leaving.isEmpty ? before : serving) }
 
   /// Those of all services of the profiles, in order of name.
-  static func all(on nodes: [DeploymentNode], _ survey: FleetSurvey, steps: [Name: DeploymentStep])
+  static func all(on nodes: [FleetNode], snapshot: FleetSnapshot, steps: [Name: DeploymentStep])
     -> [Placement]
   {
     var found: [Name: Placement] = [:]
@@ -50,12 +51,12 @@ struct Placement: Sendable {
     }
     return found.values.sorted { $0.name < $1.name }.map { declared in
       var placement: Placement = declared
-      for node in nodes { placement.locate(on: node, survey[node.name], steps[node.name]) }
+      for node in nodes { placement.locate(on: node, answer: snapshot[node.name], step: steps[node.name]) }
       return placement
     }
   }
 
-  private mutating func declare(_ service: DeploymentNode.Service, on node: DeploymentNode) {
+  private mutating func declare(_ service: FleetNode.Service, on node: FleetNode) {
     let own: Service = service.profile
     planned.insert(node.name)
     // A node does not list a job that has ended.
@@ -68,7 +69,7 @@ struct Placement: Sendable {
     if node.clusterServices.contains(where: { $0.name == service.name }) { isCluster = true }
   }
 
-  private mutating func locate(on node: DeploymentNode, _ answer: NodeAnswer?, _ step: DeploymentStep?) {
+  private mutating func locate(on node: FleetNode, answer: NodeAnswer?, step: DeploymentStep?) {
     let isPlanned: Bool = planned.contains(node.name)
     guard let answer, !units.isEmpty, answer.status?.release == nil || answer.status?.listsServices == true
     else {
@@ -82,7 +83,7 @@ struct Placement: Sendable {
     let own: Set<String> = isPlanned ? units : units.subtracting(node.services.flatMap(\.units))
     let listed: [InstallerStatus.Service] = (answer.status?.services ?? []).filter { own.contains($0.unit) }
     // NixOS lists only the units of the node's profile, and names the others when it would stop them.
-    let unlisted: [String] = answer.unmanagedUnits + (step?.system?.activation?.stops ?? [])
+    let unlisted: [String] = answer.unmanagedUnits + (step?.systemPreview?.activation?.stops ?? [])
     let isUnlisted: Bool = !own.isDisjoint(with: unlisted)
     if isUnlisted || !listed.isEmpty { before.insert(node.name) }
     if isUnlisted || listed.contains(where: \.isLive) { running.insert(node.name) }
@@ -93,7 +94,7 @@ struct Placement: Sendable {
       return
     }
     let isStarted: Bool = !own.isDisjoint(
-      with: step.restarts + step.reloads + (step.system?.addedUnits ?? []))
+      with: step.restarts + step.reloads + (step.systemPreview?.addedUnits ?? []))
     let stays: Bool = before.contains(node.name) && !own.isSubset(of: step.stops)
     guard step.action == .install ? isPlanned : stays || isStarted else { return }
     after.insert(node.name)

@@ -1,10 +1,11 @@
+internal import FleetAccess
 internal import Bundles
 internal import Diagnostics
 internal import FleetModel
 internal import NodeConnections
 
-/// What happens to one node.
-struct DeploymentStep: Sendable {
+/// The change that a plan makes to one node.
+struct DeploymentStep: PlannedChange, Sendable {
   indirect enum Action: Hashable, Sendable {
     /// It gets the release that was built.
     case install
@@ -21,87 +22,61 @@ struct DeploymentStep: Sendable {
     case tasks
   }
 
-  @Indirect private(set) var node: DeploymentNode
+  @Indirect private(set) var node: FleetNode
   let action: Action
-  /// `nil` if the node was not asked, or did not answer.
+  /// The node's state, or `nil` if it was not queried or did not answer.
   @Indirect private(set) var answer: NodeAnswer?
   /// Paths of the secrets that change.
-  let secrets: [String]
-  /// What the node said of the release.
+  let changedSecrets: [String]
+  /// The node's dry run of its next bundle.
   @Indirect var preview: NodePreview?
-  /// What a NixOS node said of its next system.
-  @Indirect private(set) var system: SystemPreview?
+  /// The node's dry run of its next NixOS system.
+  @Indirect private(set) var systemPreview: SystemPreview?
   /// Running services that restart with the units of that preview, which does not name them.
   private var dependants: [String] = []
   /// Directories into which the operator has copied the data that another one leaves behind.
   var copiedData: [String] = []
-  private let reboot: DeploymentChoices.Reboot
+  private let reboot: DeploymentOptions.RebootPolicy
 
-  /// `nil` for a node that is as it should be.
+  /// Creates the step that takes a node to the goal. Returns `nil` if the node needs no change.
+  ///
+  /// - Parameter isAwaited: Whether the node must install its release again, because a moving service is not ready there.
   init?(
-    _ node: DeploymentNode, _ answer: NodeAnswer?, returningTo target: RollbackTarget?,
-    _ choices: DeploymentChoices, isAwaited: Bool = false
+    _ node: FleetNode, answer: NodeAnswer?, rollbackTarget: RollbackTarget?, options: DeploymentOptions,
+    isAwaited: Bool
   ) {
-    let status = answer?.status
-    var secrets = answer.map(node.secrets.changed) ?? []
-    let action: Action?
-    switch choices.goal {
-    case .release:
-      let isCurrent =
-        node.release?.isActive(in: status) == true && status?.isSettled == true && answer?.isRemoved == false
-        && choices.overwrittenLines(of: node).isEmpty
-        && answer?.isBorrowed == false && !isAwaited
-      action = !isCurrent ? .install : secrets.isEmpty ? nil : .secrets
-    case .secrets:
-      // The active release does not know the secrets of a later one.
-      if node.release?.isActive(in: status) != true { secrets.removeAll { answer?.secrets[$0] == nil } }
-      let isDue =
-        status?.release != nil && answer?.isRemoved == false
-        && (!secrets.isEmpty || status?.unconfirmed != nil)
-      action = answer == nil || isDue ? .secrets : nil
-    case .rollback:
-      secrets = []
-      action = target.map(Action.rollback)
-    case .upgrade:
-      secrets = []
-      action = answer == nil || status?.release != nil && answer?.isRemoved == false ? .upgrade : nil
-    case .restart(let services):
-      secrets = []
-      let units: [String] = node.restarts(of: services).filter { unit in
-        // Only what its active release has.
-        status.map { $0.services.contains { $0.unit == unit } || $0.idle.contains(unit) } ?? (answer == nil)
-      }
-      action = units.isEmpty || answer?.isRemoved == true ? nil : .restart(units: units)
-    }
-    let reboots = choices.reboot == .always || choices.reboot == .needed && answer?.needsReboot == true
-    let owes: Bool =
-      choices.goal == .release && answer?.owesUpdateTasks == true && !node.tasksAfterUpdate.isEmpty
-    guard let action = action ?? (reboots ? .reboot : owes ? .tasks : nil) else { return nil }
-    reboot = choices.reboot
-    (self.node, self.action, self.answer, self.secrets) = (node, action, answer, secrets)
+    let selector = ActionSelector(
+      node: node, answer: answer, rollbackTarget: rollbackTarget, options: options, isAwaited: isAwaited)
+    guard let action = selector.action else { return nil }
+    self.action = action
+    changedSecrets = selector.changedSecrets
+    reboot = options.reboot
+    self.node = node
+    self.answer = answer
   }
 
-  mutating func add(_ preview: SystemPreview) {
-    system = preview
+  /// Stores the dry run of a NixOS system, and finds the running services that restart with its units.
+  mutating func addSystemPreview(_ preview: SystemPreview) {
+    systemPreview = preview
     guard let activation, let status = answer?.status else { return }
-    let running: Set<String> = Set(status.services.filter(\.isLive).map(\.unit) + status.doubted)
+    let running = Set(status.services.filter(\.isLive).map(\.unit) + status.doubted)
     dependants = node.dependants(of: activation.restarts).filter {
       running.contains($0) && !activation.stops.contains($0)
     }
   }
 
   /// Whether the node has anything to switch, or to record.
-  var switches: Bool { action != .reboot && action != .tasks }
+  var needsSwitch: Bool { action != .reboot && action != .tasks }
 
-  /// What it does besides a new release, as a task names that.
-  var kinds: Set<ServiceTask.Step> {
+  /// The events of this step that a task can name, besides a new release.
+  var taskTriggers: Set<ServiceTask.Step> {
     let kind: ServiceTask.Step? =
       switch action {
       case .upgrade: .upgrade
       case .restart: .restart
       case .rollback: .rollback
       case .secrets: .secrets
-      case .install: secrets.isEmpty ? nil : .secrets
+      case .install: changedSecrets.isEmpty ? nil : .secrets
       case .reboot, .tasks: nil
       }
     return Set([kind, mayReboot ? .reboot : nil].compactMap(\.self))
@@ -109,56 +84,59 @@ struct DeploymentStep: Sendable {
 
   /// Whether a node that has answered gets another NixOS system.
   var changesSystem: Bool {
-    node.system.isWholeSystem && former != nil && next != nil && former?.digest != target
+    node.system.isWholeSystem && currentRelease != nil && targetRelease != nil
+      && currentRelease?.digest != targetDigest
   }
 
   /// Whether the node boots its next system instead of switching to it.
   var isTrialBoot: Bool {
-    guard let system else { return false }
-    return reboot == .always || reboot == .needed && !(system.inhibitors + system.bootChanges).isEmpty
+    guard let systemPreview else { return false }
+    return reboot == .always
+      || reboot == .needed && !(systemPreview.inhibitors + systemPreview.bootChanges).isEmpty
   }
 
   /// Whether the node reboots after its confirmation, or will if it then needs to.
   var mayReboot: Bool {
-    let mayNeed = answer?.needsReboot != false || changesSystem && system == nil
+    let mayNeed = answer?.needsReboot != false || changesSystem && systemPreview == nil
     return !isTrialBoot && (reboot == .always || reboot == .needed && mayNeed)
   }
 
   /// The release that the node has.
-  var former: NodeStatus.Release? { answer?.status?.release }
+  var currentRelease: NodeStatus.Release? { answer?.status?.release }
 
   /// The release that it has afterwards.
-  var next: NodeStatus.Release? {
+  var targetRelease: NodeStatus.Release? {
     switch action {
     case .install: node.release?.identity
-    case .secrets, .reboot, .upgrade, .restart, .tasks: former
+    case .secrets, .reboot, .upgrade, .restart, .tasks: currentRelease
     case .rollback(let target): target.release
     }
   }
 
-  /// The same as a digest or a store path.
-  var target: String { next?.digest ?? "" }
+  /// The digest or store path of `targetRelease`.
+  var targetDigest: String { targetRelease?.digest ?? "" }
 
-  var rollback: RollbackTarget? { if case .rollback(let target) = action { target } else { nil } }
+  var rollbackTarget: RollbackTarget? { if case .rollback(let target) = action { target } else { nil } }
 
   /// Whether it installs more than secrets or certificates under the release that the node has.
-  var bringsOtherRelease: Bool { action == .install && next?.isSame(as: former) == false }
+  var changesRelease: Bool { action == .install && targetRelease?.isSame(as: currentRelease) == false }
 
-  /// Earlier installers do not tell other content from renewed certificates.
-  var isContentKnown: Bool { node.system.isWholeSystem || former?.content != nil || !files.isEmpty }
+  /// Whether changed content can be told from renewed certificates, which earlier installers cannot do.
+  var isContentKnown: Bool { node.system.isWholeSystem || currentRelease?.content != nil || !files.isEmpty }
 
-  /// What the node said that the release or the rollback changes.
-  var effect: ReleasePlan? { preview?.plan ?? rollback?.details?.plan }
+  /// The changes that the release or the rollback makes, according to the node.
+  var effect: ReleasePlan? { preview?.plan ?? rollbackTarget?.details?.plan }
 
-  var activation: SystemPreview.Activation? { isTrialBoot ? nil : system?.activation }
+  var activation: SystemPreview.Activation? { isTrialBoot ? nil : systemPreview?.activation }
 
   var sendsSecrets: Bool { action == .install || action == .secrets }
 
   /// Whether the node runs nothing that it could return to.
-  var isFirst: Bool { answer?.isSetUp == false || answer?.isRemoved == true }
+  var isFirstRelease: Bool { answer?.isSetUp == false || answer?.isRemoved == true }
 
-  /// Whether the node runs a service before this step. One without a unit counts once the node has a release.
-  func runs(_ service: DeploymentNode.Service) -> Bool {
+  /// Returns whether the node runs a service before this step. One without a unit counts once the node has
+  /// a release.
+  func runs(_ service: FleetNode.Service) -> Bool {
     guard let status = answer?.status, status.release != nil else {
       return answer?.unmanagedUnits.contains(where: service.units.contains) == true
     }
@@ -169,29 +147,32 @@ struct DeploymentStep: Sendable {
   /// Units that are known to restart.
   var restarts: [String] {
     if case .restart(let units) = action { return units }
-    let changed: [String] = effect?.restarts ?? activation?.restarts ?? []
-    return isFirst ? [] : Set(changed + dependants + node.restarts(forSecrets: secrets)).sorted()
+    let changed = effect?.restarts ?? activation?.restarts ?? []
+    return isFirstRelease
+      ? [] : Set(changed + dependants + node.restartedUnits(forSecrets: changedSecrets)).sorted()
   }
 
   /// Units that are reloaded, and go on running.
-  var reloads: [String] { isFirst ? [] : effect?.reloads ?? activation?.reloads ?? [] }
+  var reloads: [String] { isFirstRelease ? [] : effect?.reloads ?? activation?.reloads ?? [] }
 
   /// Units that the node no longer has afterwards.
   var stops: [String] { effect?.stops ?? activation?.stops ?? [] }
 
   /// Whether nothing but `restarts` restarts. A release that is unconfirmed or half installed may still go either way.
   var knowsRestarts: Bool {
-    guard let status = answer?.status, status.unconfirmed == nil, !status.isInterrupted, !isFirst, !mayReboot
+    guard let status = answer?.status, status.unconfirmed == nil, !status.isInterrupted, !isFirstRelease,
+      !mayReboot
     else { return false }
     if case .restart = action { return true }
     if action == .tasks { return true }
     // A new version often leaves the system of a node as it is. A dry run does not tell what stops with a unit,
     // or what an activation script or a new network does to the others.
-    if node.system.isWholeSystem { return former?.digest == target && secrets.isEmpty }
+    if node.system.isWholeSystem { return currentRelease?.digest == targetDigest && changedSecrets.isEmpty }
     switch action {
     case .install, .rollback: return effect != nil
     // Who reads a secret is known of the release that this version has built, not of an earlier one.
-    case .secrets: return node.release?.isActive(in: status) == true && former?.builder == ToolVersion.number
+    case .secrets:
+      return node.release?.isActive(in: status) == true && currentRelease?.builder == ToolVersion.number
     case .reboot, .upgrade, .restart, .tasks: return false
     }
   }
@@ -203,9 +184,10 @@ struct DeploymentStep: Sendable {
     return node.services(withUnits: restarts + (answer?.status?.broken ?? []))
   }
 
-  /// The same with those that reload: their new files may be as wrong, so they change node by node as well.
+  /// The services that restart or reload. New files may break either, so both change node by node.
   var affectedServices: Set<Name>? { restartingServices?.union(node.services(withUnits: reloads)) }
 
+  /// Returns whether the step may interrupt any of these services.
   func interrupts(any services: Set<Name>) -> Bool {
     !(restartingServices ?? services).isDisjoint(with: services)
   }
@@ -214,5 +196,26 @@ struct DeploymentStep: Sendable {
   var restartingGroups: [QuorumGroup] {
     let services = restartingServices
     return node.groups.filter { services?.contains($0.service.value) ?? true }
+  }
+
+  /// The line that is logged when the step begins.
+  var announcement: String {
+    if case .restart(let units) = action { return "restarts \(units.joined(separator: ", "))" }
+    return "\(isTrialBoot ? "reboots" : "switches"): \(change)"
+  }
+
+  /// A summary of the step, such as `0.1.0 -> 0.2.0`.
+  var change: String {
+    let missingRelease = node.isDamaged ? "a damaged release " : "no release "
+    let from = currentRelease.map { $0.version + " " } ?? (answer == nil ? "" : missingRelease)
+    switch action {
+    case .install:
+      return "\(from)-> \(node.release?.version ?? node.system.unknownReleaseName)"
+    case .secrets: return "\(from)with new secrets"
+    case .rollback(let target): return "\(from)-> \(target.release.version)"
+    case .reboot: return "reboots"
+    case .upgrade: return "\(from)with the newest packages"
+    case .restart, .tasks: return currentRelease?.version ?? "as it is"
+    }
   }
 }

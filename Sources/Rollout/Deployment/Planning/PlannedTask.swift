@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Bundles
 internal import FleetModel
 internal import NodeConnections
@@ -15,7 +16,7 @@ struct PlannedTask: Sendable {
   }
 
   let task: NodeTask
-  let node: DeploymentNode
+  let node: FleetNode
   let moment: Moment
   /// Whether it tells a service that ran before of new secrets, and so has to tell it of the old ones after a way back.
   var passesSecrets: Bool = false
@@ -30,20 +31,20 @@ struct PlannedTask: Sendable {
 
   /// Restores come first, and then the tasks after the rollout: they make the accounts that a migration needs.
   static func all(of plan: DeploymentPlan) -> [PlannedTask] {
-    let steps: [DeploymentStep] = plan.rollout.waves.flatMap(\.nodes).compactMap { plan.steps[$0] }
+    let steps: [DeploymentStep] = plan.schedule.waves.flatMap(\.nodes).compactMap { plan.steps[$0] }
     let changing: [DeploymentStep] = steps.filter { $0.action == .install }
-    let due: [(task: NodeTask, service: DeploymentNode.Service, step: DeploymentStep)] = dueBeforeRollout(
+    let due: [(task: NodeTask, service: FleetNode.Service, step: DeploymentStep)] = dueBeforeRollout(
       plan, changing)
-    let owed: [(task: NodeTask, service: Name, node: DeploymentNode)] = plan.finalTasks()
+    let owed = plan.finalTasks()
     let readers: [Name: Set<Name>] = plan.steps.mapValues {
-      $0.isFirst || $0.node.system.isWholeSystem ? [] : $0.node.readers(ofSecrets: $0.secrets)
+      $0.isFirstRelease || $0.node.system.isWholeSystem ? [] : $0.node.readers(ofSecrets: $0.changedSecrets)
     }
-    let rekeyed = { (step: DeploymentStep, service: DeploymentNode.Service) in
+    let rekeyed = { (step: DeploymentStep, service: FleetNode.Service) in
       step.rekeyedRequirements(of: service, readers: readers[step.node.name] ?? [])
-        .filter { plan.loneServices.contains($0.name) }
+        .filter { plan.singleNodeServices.contains($0.name) }
     }
     // A node starts in two parts if a task has to come between a service and one that requires it.
-    var early: [Name: [DeploymentNode.Service]] = [:]
+    var early: [Name: [FleetNode.Service]] = [:]
     for step in changing
     where due.contains(where: { $0.step.node.name == step.node.name })
       || owed.contains(where: { $0.node.name == step.node.name })
@@ -66,23 +67,26 @@ struct PlannedTask: Sendable {
         early[step.node.name, default: []].append(required)
       }
     }
-    let restores: [PlannedTask] = plan.choices.data == .restore ? changing.flatMap(PlannedRestore.tasks) : []
-    let restoring = { (node: DeploymentNode) -> [String] in
+    let restores: [PlannedTask] = plan.options.data == .restore ? changing.flatMap(PlannedRestore.tasks) : []
+    let restoring = { (node: FleetNode) -> [String] in
       restores.last { $0.node.name == node.name }?.units ?? []
     }
-    let within = { (node: DeploymentNode) in
+    let within = { (node: FleetNode) in
       Moment.within(units: Set((early[node.name] ?? []).flatMap(\.units) + restoring(node)).sorted())
     }
-    let after: [PlannedTask] = owed.map { task, service, node in
+    let after: [PlannedTask] = owed.map { finalTask in
+      let task = finalTask.task
+      let service = finalTask.service
+      let node = finalTask.node
       if early[node.name]?.contains(where: { $0.name == service }) == true
         || node.services(withUnits: restoring(node)).contains(service)
       {
         return PlannedTask(
           task: task, node: node, moment: within(node), passesSecrets: told.contains(service))
       }
-      let tier: Int = plan.order.tiers[node.name] ?? 0
+      let tier: Int = plan.ordering.tiers[node.name] ?? 0
       let waiting: [Name] = steps.map(\.node).filter {
-        $0.needs.contains(service) && plan.order.tiers[$0.name] ?? 0 > tier
+        $0.remoteDependencies.contains(service) && plan.ordering.tiers[$0.name] ?? 0 > tier
       }.map(\.name)
       return PlannedTask(task: task, node: node, moment: waiting.isEmpty ? .last : .before(Set(waiting)))
     }
@@ -100,16 +104,16 @@ struct PlannedTask: Sendable {
 
   /// Each for the first node of its service, unless a node has had it for this program already.
   private static func dueBeforeRollout(_ plan: DeploymentPlan, _ changing: [DeploymentStep])
-    -> [(task: NodeTask, service: DeploymentNode.Service, step: DeploymentStep)]
+    -> [(task: NodeTask, service: FleetNode.Service, step: DeploymentStep)]
   {
-    let tasks = { (node: DeploymentNode) in
+    let tasks = { (node: FleetNode) in
       node.services.flatMap { service in
         service.tasks.filter { $0.declared.trigger == .beforeRollout }.map { (task: $0, service: service) }
       }
     }
     var seen: Set<String> = []
     for node in plan.nodes {
-      let status: NodeStatus? = plan.survey?[node.name]?.status
+      let status: NodeStatus? = plan.snapshot?[node.name]?.status
       guard status?.release != nil, status?.unconfirmed == nil else { continue }
       let effect: ReleasePlan? = plan.steps[node.name]?.effect
       for (task, service) in tasks(node) {
@@ -120,7 +124,7 @@ struct PlannedTask: Sendable {
     }
     return changing.flatMap { step in
       // A backup may be older than the last migration.
-      let isRestored: Bool = plan.choices.data == .restore && !PlannedRestore.tasks(of: step).isEmpty
+      let isRestored: Bool = plan.options.data == .restore && !PlannedRestore.tasks(of: step).isEmpty
       return tasks(step.node).filter { seen.insert($0.task.name).inserted || isRestored }.map {
         ($0.task, $0.service, step)
       }
@@ -130,7 +134,7 @@ struct PlannedTask: Sendable {
 
 extension DeploymentStep {
   /// The requirements of a service that do not run on its node yet.
-  fileprivate func newRequirements(of service: DeploymentNode.Service) -> [DeploymentNode.Service] {
+  fileprivate func newRequirements(of service: FleetNode.Service) -> [FleetNode.Service] {
     guard let answer else { return [] }
     let running: [String] = (answer.status?.services.map(\.unit) ?? []) + answer.unmanagedUnits
     return node.requirements(of: service).filter { !$0.units.allSatisfy(running.contains) }
@@ -140,11 +144,11 @@ extension DeploymentStep {
   /// that depends on such a task itself cannot become ready before it, and is left out.
   ///
   /// - Parameter readers: The services that read the new secrets.
-  fileprivate func rekeyedRequirements(of service: DeploymentNode.Service, readers: Set<Name>)
-    -> [DeploymentNode.Service]
+  fileprivate func rekeyedRequirements(of service: FleetNode.Service, readers: Set<Name>)
+    -> [FleetNode.Service]
   {
     guard readers.contains(service.name) else { return [] }
-    let isRekeyed = { (other: DeploymentNode.Service) -> Bool in
+    let isRekeyed = { (other: FleetNode.Service) -> Bool in
       readers.contains(other.name) && other.hasFinalTask && runs(other)
     }
     return node.requirements(of: service).filter {
@@ -153,14 +157,14 @@ extension DeploymentStep {
   }
 }
 
-extension DeploymentNode {
+extension FleetNode {
   /// Its services that a service requires, also through others.
   fileprivate func requirements(of service: Service) -> [Service] {
     profile.requirements(of: service.name).flatMap { name in services.filter { $0.name == name } }
   }
 }
 
-extension DeploymentNode.Service {
+extension FleetNode.Service {
   fileprivate var hasFinalTask: Bool { tasks.contains { $0.declared.trigger == .afterRollout } }
 }
 

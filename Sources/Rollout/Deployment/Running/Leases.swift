@@ -1,103 +1,112 @@
+internal import FleetAccess
 internal import Diagnostics
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
 internal import SecretStore
 
-/// The leases of a run: on the nodes that change, and on the other voters of their groups. Without those, two operators who
-/// each update one node would take two voters at once.
+/// The leases of a run: on the nodes that change, and on the other voters of their groups. Without those, two operators
+/// who each update one node could stop two voters at once.
 struct Leases: Sendable {
-  private let nodes: [DeploymentNode]
-  private let survey: FleetSurvey
-  private var supplies: [Name: Supplies] = [:]
+  private let nodes: [FleetNode]
+  private let snapshot: FleetSnapshot
+  private var prerequisites: [Name: NodePrerequisites] = [:]
 
-  /// Fails if this host lacks what one of the nodes needs, such as the installer of its architecture.
-  init(changing: [DeploymentNode], among all: [DeploymentNode], survey: FleetSurvey, _ secrets: SecretFolder)
-    throws(CommandFailure)
+  /// Selects the nodes to lease. Throws if this machine lacks what one of them needs, such as its installer.
+  init(changing: [FleetNode], among candidates: [FleetNode], snapshot: FleetSnapshot, store: SecretFolder)
+    throws
   {
     let names = Set(changing.map(\.name))
     let voters = Set(changing.flatMap(\.groups).flatMap(\.voters).map(\.value))
-    nodes = all.filter { node in
-      guard let answer = survey[node.name] else { return false }
+    nodes = candidates.filter { node in
+      guard let answer = snapshot[node.name] else { return false }
       return names.contains(node.name) || voters.contains(node.name) && answer.isSetUp
     }
-    self.survey = survey
-    for (name, found) in Supplies.each(for: nodes, secrets).sorted(by: { $0.key < $1.key }) {
-      supplies[name] = try found.get()
+    self.snapshot = snapshot
+    for (name, result) in NodePrerequisites.load(for: nodes, store: store).sorted(by: { $0.key < $1.key }) {
+      prerequisites[name] = try result.get()
     }
   }
 
-  /// Does the work while it holds and renews the leases.
-  func holding(_ context: RunContext, _ work: () async -> Report) async -> Report {
-    // No node gets an installer while one of the machines is not what its profile says.
-    var report = Report()
-    for node in nodes { report.merge(survey[node.name].map(node.identityFindings) ?? Report()) }
-    guard !report.hasErrors else { return report }
-    // One node first: of two runs that start together, one then gets all leases.
-    for part in [nodes.prefix(1), nodes.dropFirst()] where !report.hasErrors {
-      report = await context.each(Array(part)) { node throws(ConnectionFailure) in
-        try await context.talk.waiting(node.name, for: "its lease") { () throws(ConnectionFailure) in
-          try await take(node, context)
-        }
-      }
+  /// Selects the nodes to lease for `remove` or `eject`. Other voters need a release, because a lease brings the
+  /// installer, which must not return to a host that it has left.
+  init(forDepartureChanging changing: [FleetNode], in fleet: ConnectedFleet, snapshot: FleetSnapshot) throws {
+    let managedNodes = fleet.nodes.filter { node in
+      snapshot[node.name]?.status?.release != nil || changing.contains { $0.name == node.name }
     }
-    if !report.hasErrors {
-      let renewal = Task { await renew(context) }
-      report.merge(await work())
+    try self.init(changing: changing, among: managedNodes, snapshot: snapshot, store: fleet.secrets)
+  }
+
+  /// Acquires the leases, renews them while `work` runs, and releases them even after a failure.
+  func whileHeld(context: ExecutionContext, _ work: () async -> Report) async -> Report {
+    // No node gets an installer while one of the machines is not what its profile says.
+    var identityReport = Report()
+    for node in nodes { identityReport.merge(snapshot[node.name].map(node.identityFindings) ?? Report()) }
+    guard !identityReport.hasErrors else { return identityReport }
+
+    let report = await FindingCollector.collect { findings throws(PhaseFailure) in
+      // One node comes first, so that of two runs that start together, one gets all leases.
+      try findings.require(await acquireLeases(on: nodes.prefix(1), context: context))
+      try findings.require(await acquireLeases(on: nodes.dropFirst(), context: context))
+      let renewal = Task { await renewUntilCancelled(context: context) }
+      let workReport = await work()
       renewal.cancel()
       await renewal.value
+      try findings.require(workReport)
     }
-    let released = await FleetSurvey.each(nodes) {
-      (try? await context.shell.run(context.lease($0, seconds: nil), on: $0.host)) != nil
-    }
-    if released.values.allSatisfy(\.self) { context.name.forget() }
+    await releaseLeases(context: context)
     return report
   }
 
-  private func take(_ node: DeploymentNode, _ context: RunContext) async throws(ConnectionFailure) -> Report {
-    guard let planned = survey[node.name], let supplies = supplies[node.name] else { return Report() }
-    let report = try await supplies.bring(to: node, planned, context)
+  private func acquireLeases(on nodes: ArraySlice<FleetNode>, context: ExecutionContext) async -> Report {
+    await context.runOnEach(Array(nodes)) { node throws(ConnectionFailure) in
+      try await context.progress.whileWaiting(on: node.name, for: "its lease") {
+        () throws(ConnectionFailure) in
+        try await acquireLease(on: node, context: context)
+      }
+    }
+  }
+
+  /// Installs the node's prerequisites, takes its lease, and checks that it has not changed since the plan.
+  private func acquireLease(on node: FleetNode, context: ExecutionContext) async throws(ConnectionFailure)
+    -> Report
+  {
+    guard let planned = snapshot[node.name], let prerequisites = prerequisites[node.name] else {
+      return Report()
+    }
+    let report = try await prerequisites.install(on: node, answer: planned, context: context)
     guard !report.hasErrors else { return report }
-    let (held, active) = try await context.shell.activeRelease(after: context.holding(node), on: node.host)
-    guard held.isDone else { return context.refusal(ofLease: held, node) }
-    // Only now can nothing else change the node. One that has said whose it is need not be described again.
-    if node.system.needsInstaller, planned.identity != nil, let id = planned.status?.release?.id, active == id
-    {
+    let (outcome, activeID) = try await context.shell.activeRelease(
+      after: context.leaseCommand(for: node), on: node.host)
+    guard outcome.isDone else { return context.leaseFindings(for: outcome, on: node) }
+    // From here on, nothing else can change the node. One that has stated its identity needs no second query.
+    let plannedID = planned.status?.release?.id
+    if node.system.needsInstaller, planned.identity != nil, plannedID != nil, activeID == plannedID {
       return report
     }
     // An older installer did not name its fleet.
-    let answer = try await context.shell.ask(node.host, node.shortQuestion)
-    guard answer.status?.release?.id == planned.status?.release?.id else {
+    let answer = try await context.shell.ask(node.host, node.shortQuery)
+    guard answer.status?.release?.id == plannedID else {
       return node.finding(
-        RolloutRules.held, "has changed since the plan was made", help: "run `\(context.next.again)`")
+        RolloutRules.held, message: "has changed since the plan was made",
+        help: "run `\(context.suggestions.retry)`")
     }
     return node.identityFindings(answer)
   }
 
-  private func renew(_ context: RunContext) async {
+  private func renewUntilCancelled(context: ExecutionContext) async {
     while (try? await Task.sleep(for: .seconds(context.leaseSeconds / 4))) != nil {
-      _ = await FleetSurvey.each(nodes) { try? await context.hold($0) }
+      _ = await nodes.mapConcurrently { try? await context.renewLease(on: $0) }
     }
   }
-}
 
-extension RunContext {
-  /// How long other operators wait for a run that has died.
-  fileprivate var leaseSeconds: Int { 2 * min(choices.confirmWithin ?? 120, 120) }
-
-  /// Takes or renews the lease of a node.
-  func hold(_ node: DeploymentNode) async throws(ConnectionFailure) -> Report {
-    refusal(ofLease: try await shell.run(holding(node), on: node.host), node)
-  }
-
-  /// The command for that.
-  func holding(_ node: DeploymentNode) -> NodeCommand { lease(node, seconds: leaseSeconds) }
-
-  func refusal(ofLease outcome: NodeShell.Outcome, _ node: DeploymentNode) -> Report {
-    refusal(outcome, node, "is not free")
-  }
-
-  fileprivate func lease(_ node: DeploymentNode, seconds: Int?) -> NodeCommand {
-    .hold(name.text, seconds: seconds, hasInstaller: node.system.needsInstaller)
+  /// Releases all leases. The run's name is kept for the next run unless every node was reached.
+  private func releaseLeases(context: ExecutionContext) async {
+    let wasReached = await nodes.mapConcurrently { node in
+      let command = NodeCommand.hold(
+        context.runName.text, seconds: nil, hasInstaller: node.system.needsInstaller)
+      return (try? await context.shell.run(command, on: node.host)) != nil
+    }
+    if wasReached.values.allSatisfy(\.self) { context.runName.forget() }
   }
 }

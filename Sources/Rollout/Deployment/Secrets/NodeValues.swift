@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Diagnostics
 internal import FleetModel
 internal import NodeConnections
@@ -9,22 +10,22 @@ struct NodeValues: Sendable {
   typealias Values = [SecretFile: [UInt8]]
 
   private struct Holder {
-    let node: DeploymentNode
+    let node: FleetNode
     let answer: NodeAnswer
     let history: SecretHistory
   }
 
   private var holders: [Name: Holder] = [:]
-  @Indirect private var deployment: FleetDeployment
+  @Indirect private var fleet: ConnectedFleet
   /// Why some of the nodes cannot tell.
   private(set) var report = Report()
 
-  init(_ nodes: [DeploymentNode], _ survey: FleetSurvey, of deployment: FleetDeployment) {
-    self.deployment = deployment
+  init(_ nodes: [FleetNode], snapshot: FleetSnapshot, of fleet: ConnectedFleet) {
+    self.fleet = fleet
     for node in nodes {
-      switch survey.answers[node.name] {
+      switch snapshot.answers[node.name] {
       case nil: break
-      case .failure(let failure): report.merge(node.finding(failure, deployment.next))
+      case .failure(let failure): report.merge(node.finding(for: failure, suggestions: fleet.suggestions))
       case .success(let answer):
         var found = node.identityFindings(answer)
         found.merge(node.recordFindings(answer))
@@ -53,14 +54,14 @@ struct NodeValues: Sendable {
   func files(of name: Name) -> [SecretFile] { Set(holders.keys.flatMap { files(of: name, on: $0) }).sorted() }
 
   private func files(of name: Name, on node: Name) -> [SecretFile] {
-    guard let secret = deployment.fleet.secrets[name] else { return [] }
+    guard let secret = fleet.model.secrets[name] else { return [] }
     return DeclaredSecret(
-      secret, of: secret.scope.value == .node ? node : nil, in: deployment.fleet.name.value
+      secret, of: secret.scope.value == .node ? node : nil, in: fleet.name
     ).files
   }
 
   /// What the nodes run, or ran last. Where a rollout has reached only some of them, that is its value.
-  func current(_ files: [SecretFile], again: OfferedCommand) async throws(CommandFailure) -> Values {
+  func current(_ files: [SecretFile], again: OfferedCommand) async throws -> Values {
     var offers = try await fetch { holder in
       files.reduce(into: [:]) { $0[$1] = holder.history.entries[$1.path]?.value }
     }
@@ -72,7 +73,7 @@ struct NodeValues: Sendable {
   }
 
   /// The value that a secret had before: the store's if a node has left that, or else the one that the nodes keep.
-  func replaced(_ name: Name, _ store: StoreContents) async throws(CommandFailure) -> Values {
+  func replaced(_ name: Name, store: StoreContents) async throws -> Values {
     let own = files(of: name).reduce(into: Values()) { $0[$1] = store.values[$1] }
     if own.contains(where: { hasLeft($0.value, of: $0.key) }) { return own }
     let offers = try await fetch { holder in
@@ -89,7 +90,7 @@ struct NodeValues: Sendable {
     }
     guard offers.isEmpty else {
       return try agreed(
-        offers, again: OfferedCommand(.secretsRestore, ["\(deployment.fleet.name.value)/\(name)"]))
+        offers, again: OfferedCommand(.secretsRestore, ["\(fleet.name)/\(name)"]))
     }
     let isCurrent = !own.isEmpty && own.allSatisfy { runs($0.value, as: $0.key) }
     throw CommandFailure(
@@ -99,14 +100,14 @@ struct NodeValues: Sendable {
         : "no node runs a value of \(name) that is in this secret store",
       help: isCurrent
         ? "take it from git's history or a backup, and deploy that"
-        : "run `\(deployment.next.recover("\(name)"))` to get the value that they have"
+        : "run `\(fleet.suggestions.recover("\(name)"))` to get the value that they have"
     )
   }
 
   /// For each file, its values and the nodes that have them.
   private typealias Offers = [SecretFile: [[UInt8]: [Name]]]
 
-  private func fetch(_ choose: (Holder) -> [SecretFile: SecretHistory.Mark]) async throws(CommandFailure)
+  private func fetch(_ choose: (Holder) -> [SecretFile: SecretHistory.Mark]) async throws
     -> Offers
   {
     let wanted = holders.mapValues { holder in
@@ -114,8 +115,8 @@ struct NodeValues: Sendable {
         holder.answer.path(of: mark, in: holder.history).map { (file: file, mark: mark, path: $0) }
       }
     }.filter { !$0.value.isEmpty }
-    let contents = await FleetSurvey.each(wanted.keys.compactMap { holders[$0]?.node }) { node in
-      (try? await deployment.shell.contents(of: wanted[node.name]?.map(\.path) ?? [], on: node.host)) ?? []
+    let contents = await wanted.keys.compactMap { holders[$0]?.node }.mapConcurrently { node in
+      (try? await fleet.shell.contents(of: wanted[node.name]?.map(\.path) ?? [], on: node.host)) ?? []
     }
     var offers = Offers()
     for (name, holder) in holders.sorted(by: { $0.key < $1.key }) {
@@ -124,7 +125,7 @@ struct NodeValues: Sendable {
         guard let value = values[mark]?.first else {
           throw CommandFailure(
             status: .environment, message: "\(name) did not send \(file) as it has recorded it in \(path)",
-            help: "run `\(deployment.next.again)`; if the file is damaged, add --without \(name)")
+            help: "run `\(fleet.suggestions.retry)`; if the file is damaged, add --without \(name)")
         }
         offers[file, default: [:]][value, default: []].append(name)
       }
@@ -132,7 +133,7 @@ struct NodeValues: Sendable {
     return offers
   }
 
-  private func agreed(_ offers: Offers, again: OfferedCommand) throws(CommandFailure) -> Values {
+  private func agreed(_ offers: Offers, again: OfferedCommand) throws -> Values {
     if let (file, values) = offers.sorted(by: { $0.key < $1.key }).first(where: { $0.value.count > 1 }) {
       throw CommandFailure(
         status: .findings,

@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Diagnostics
 internal import FleetModel
 internal import NodeConnections
@@ -17,18 +18,18 @@ struct ReplacementCheck {
   }
 
   let plan: DeploymentPlan
-  let next: NextCommands
+  let suggestions: CommandSuggestions
 
   /// - Parameter stale: Names that another finding is about.
   func report(on deliveries: [SecretDelivery], besides stale: [String]) -> Report {
     let all: [Replacement] = deliveries.flatMap {
       dataKeys(of: $0) + returningKeys(of: $0) + secondValues(of: $0)
     }
-    var (report, unused): (Report, Set<Name>) = (Report(), plan.choices.secrets.replacedKeys)
+    var (report, unused): (Report, Set<Name>) = (Report(), plan.options.secrets.replacedKeys)
     for same in all.grouped(by: \.name).sorted(by: { $0[0].name < $1[0].name }) {
       let (first, name): (Replacement, Name) = (same[0], same[0].name)
       guard unused.remove(name) == nil, !stale.contains(name.description),
-        !plan.choices.secrets.restored.contains(name)
+        !plan.options.secrets.restored.contains(name)
       else { continue }
       let nodes: String = Set(same.map(\.node)).sorted().abridged
       let consent: String =
@@ -36,7 +37,7 @@ struct ReplacementCheck {
       report.add(
         Diagnostic(
           first.rule, "\(first.words.before) on \(nodes)\(first.words.after)", at: nil,
-          help: "\(first.keeping); \(consent), run `\(next.again) --replace-key \(name)`",
+          help: "\(first.keeping); \(consent), run `\(suggestions.retry) --replace-key \(name)`",
           node: first.node.description))
     }
     for name in unused.sorted() {
@@ -57,9 +58,9 @@ struct ReplacementCheck {
       let other: Name? = former.flatMap { SecretFile($0)?.secret }.flatMap { $0 == name ? nil : $0 }
       let keeping: String =
         other.map {
-          "if it is the same key under a new name, run `\(next.rename($0.description, to: name.description))`"
+          "if it is the same key under a new name, run `\(suggestions.rename($0.description, to: name.description))`"
         }
-        ?? "run `\(next.recover(name.description))` to keep the nodes' key"
+        ?? "run `\(suggestions.recover(name.description))` to keep the nodes' key"
       return Replacement(
         name: name, node: delivery.step.node.name, rule: SecretRules.dataKey,
         words: (
@@ -71,7 +72,7 @@ struct ReplacementCheck {
 
   /// A kept release may read another secret than the active one does.
   private func returningKeys(of delivery: SecretDelivery) -> [Replacement] {
-    guard let target = delivery.step.rollback, let changes = delivery.step.answer?.history,
+    guard let target = delivery.step.rollbackTarget, let changes = delivery.step.answer?.history,
       let history = delivery.history
     else { return [] }
     return changes.otherReadings(of: target.release).compactMap { active, returning in
@@ -96,7 +97,7 @@ struct ReplacementCheck {
       return Replacement(
         name: name, node: delivery.step.node.name, rule: SecretRules.generatedTwice,
         words: ("secret \(name) was generated here, although it has a value", ", which git may lack"),
-        keeping: "run `\(next.recover(name.description))` to keep the nodes' value")
+        keeping: "run `\(suggestions.recover(name.description))` to keep the nodes' value")
     }
   }
 }

@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Diagnostics
 internal import FleetModel
 internal import NodeConnections
@@ -8,13 +9,13 @@ internal import SecretStore
 struct SecretCheck {
   let plan: DeploymentPlan
   let fleet: Fleet
-  let next: NextCommands
+  let suggestions: CommandSuggestions
 
   var report: Report {
     var report = Report()
     let deliveries = plan.deliveries
-    for node in plan.nodes where plan.choices.nodes.contains(node.name) { report.merge(missing(for: node)) }
-    for delivery in deliveries where delivery.step.switches {
+    for node in plan.nodes where plan.options.nodes.contains(node.name) { report.merge(missing(for: node)) }
+    for delivery in deliveries where delivery.step.needsSwitch {
       if let answer = delivery.step.answer { report.merge(delivery.step.node.recordFindings(answer)) }
       report.merge(unreadVariables(delivery))
     }
@@ -23,28 +24,29 @@ struct SecretCheck {
     }
     for (file, nodes) in stale { report.merge(staleValue(of: file, on: nodes)) }
     report.merge(
-      ReplacementCheck(plan: plan, next: next).report(on: deliveries, besides: stale.map(\.file.name)))
-    for node in plan.nodes where plan.choices.goal == .secrets && plan.choices.nodes.contains(node.name) {
+      ReplacementCheck(plan: plan, suggestions: suggestions).report(
+        on: deliveries, besides: stale.map(\.file.name)))
+    for node in plan.nodes where plan.options.goal == .secrets && plan.options.nodes.contains(node.name) {
       report.merge(unreadNames(on: node))
     }
-    report.merge(TrustCheck(plan: plan, next: next).report)
+    report.merge(TrustCheck(plan: plan, suggestions: suggestions).report)
     return report
   }
 
   private func recovery(of name: Name) -> String {
-    next.recover(name.description)
+    suggestions.recover(name.description)
   }
 
-  private func missing(for node: DeploymentNode) -> Report {
-    let answer = plan.survey?[node.name]
+  private func missing(for node: FleetNode) -> Report {
+    let answer = plan.snapshot?[node.name]
     let isNeeded = plan.steps[node.name]?.sendsSecrets == true
-    guard node.hasRelease, isNeeded || plan.choices.sendsSecrets else { return Report() }
+    guard node.hasRelease, isNeeded || plan.options.sendsSecrets else { return Report() }
     let missing = node.secrets.missing(on: answer)
     guard !missing.isEmpty else { return Report() }
     let history = answer.flatMap(node.secretHistory)
     let helps = Dictionary(grouping: missing) { file -> String in
-      let supply = file.supply(on: node.name, of: fleet, next)
-      let again = "then `\(next.again)`"
+      let supply = file.supply(on: node.name, of: fleet, suggestions: suggestions)
+      let again = "then `\(suggestions.retry)`"
       guard let (name, kind) = file.declaration else {
         return file.source == nil && !node.profile.outputs.contains(.extraFiles)
           ? "add extra-files to its outputs"
@@ -52,7 +54,7 @@ struct SecretCheck {
       }
       if let new = node.secrets.store?.folder.newName(of: name) {
         return
-          "the secret store calls it \(new) now: pull; or, for an old commit, run `\(next.rename(new.description, to: name.description))`, \(again)"
+          "the secret store calls it \(new) now: pull; or, for an old commit, run `\(suggestions.rename(new.description, to: name.description))`, \(again)"
       }
       guard file.key.flatMap({ history?.entries[$0] }) != nil else { return "run `\(supply)`, \(again)" }
       return "update the secret store, or run `\(recovery(of: name))` to copy the value from the nodes"
@@ -65,12 +67,12 @@ struct SecretCheck {
         : "has secrets that are not in this secret store, and not compared"
       report.merge(
         node.finding(
-          RolloutRules.secrets, "\(what): \(group.value.names.abridged())", help: group.key,
+          RolloutRules.secrets, message: "\(what): \(group.value.names.abridged())", help: group.key,
           severity: isNeeded ? nil : .warning))
     }
   }
 
-  private func staleValue(of file: DeliveredFile, on nodes: [DeploymentNode]) -> Report {
+  private func staleValue(of file: DeliveredFile, on nodes: [FleetNode]) -> Report {
     guard let store = nodes.first?.secrets.store?.folder, let stored = file.stored else { return Report() }
     var help = "update the secret store from git or from whoever deployed last"
     var severity: Severity?
@@ -78,20 +80,22 @@ struct SecretCheck {
     case .declared(let name, _):
       help +=
         ", or run `\(recovery(of: name))` to copy the nodes' value; to return to the old one on purpose, run "
-        + "`\(next.restore(name.description))`"
+        + "`\(suggestions.restore(name.description))`"
     case .certificate(let request):
       let files = stored.isPrivate ? [stored, .certificate(request, of: nodes[0].name)] : [stored]
       help +=
-        "; or delete \(files.map(store.path(of:)).joined(separator: " and ")), and run `\(next.command(.secrets))` "
+        "; or delete \(files.map(store.path(of:)).joined(separator: " and ")), and run `\(suggestions.command(.secrets))` "
         + "to issue a new certificate"
     case .authority(let name) where store.isRotating(name):
       (help, severity) = (help + ", unless you are returning to a step of the rotation", .warning)
     case .authority(let name):
       help +=
-        "; if that is lost, run `\(next.command(.secrets, "--rotate", name.description, "--step", "trust"))`"
+        "; if that is lost, run `\(suggestions.command(.secrets, "--rotate", name.description, "--step", "trust"))`"
     case .hostKey, .derived: break
     }
-    if plan.choices.allowsDowngrade, store.isSealed { help = next.withTodaysStore(store.path) }
+    if plan.options.allowsDowngrade, store.isSealed {
+      help = suggestions.currentStoreAdvice(path: store.path)
+    }
     let names = nodes.map(\.name)
     return Report(
       Diagnostic(
@@ -101,8 +105,8 @@ struct SecretCheck {
   }
 
   /// The active release reads a renamed secret under its old name.
-  private func unreadNames(on node: DeploymentNode) -> Report {
-    guard let answer = plan.survey?[node.name], let history = node.secretHistory(answer) else {
+  private func unreadNames(on node: FleetNode) -> Report {
+    guard let answer = plan.snapshot?[node.name], let history = node.secretHistory(answer) else {
       return Report()
     }
     let renamed: Set<SecretHistory.Key> = Set(history.running.compactMap(node.newKey))
@@ -112,8 +116,8 @@ struct SecretCheck {
     }.names
     guard !names.isEmpty else { return Report() }
     return node.finding(
-      SecretRules.needsRelease, "runs a release that reads \(names.abridged()) under a former name",
-      help: "run `\(next.command(.deploy))` to deploy the release too")
+      SecretRules.needsRelease, message: "runs a release that reads \(names.abridged()) under a former name",
+      help: "run `\(suggestions.command(.deploy))` to deploy the release too")
   }
 
   /// A service's variables are in a file whose name changes with their declaration.
@@ -128,9 +132,10 @@ struct SecretCheck {
     guard !names.isEmpty else { return Report() }
     return node.finding(
       SecretRules.needsRelease,
-      "runs a release without the variables that the profile makes of \(names.abridged())",
+      message: "runs a release without the variables that the profile makes of \(names.abridged())",
       help:
-        "run `\(next.command(.deploy))` to deploy the release too, or put the profile's change aside first")
+        "run `\(suggestions.command(.deploy))` to deploy the release too, or put the profile's change aside first"
+    )
   }
 }
 

@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Diagnostics
 internal import Encodings
 internal import FleetModel
@@ -16,13 +17,13 @@ struct SecretDelivery: Sendable {
   let files: [DeliveredFile]
   /// `nil` if the node was not asked, or its record cannot be read.
   let history: SecretHistory?
-  /// See `DeploymentNode.predecessors`.
+  /// See `FleetNode.predecessors`.
   private let predecessors: [String: Set<SecretHistory.Key>]
-  private var node: DeploymentNode { step.node }
+  private var node: FleetNode { step.node }
 
   init(_ step: DeploymentStep) {
     self.step = step
-    let changed = Set(step.secrets)
+    let changed = Set(step.changedSecrets)
     files = step.node.secrets.wanted(on: step.answer).filter {
       step.sendsSecrets && (changed.contains($0.path) || step.answer?.secrets[$0.path] != nil)
     }
@@ -144,61 +145,55 @@ struct SecretDelivery: Sendable {
   // MARK: In the run
 
   /// The end of a help after a failure. A new value stays in the store, and would fail every later release too.
-  func suspicion(_ next: NextCommands) -> String {
+  func recoveryHelp(suggestions: CommandSuggestions) -> String {
     let replaced: [Name] = files.filter(hasNewValue).compactMap(\.declaration?.name)
     return Set(replaced).sorted().prefix(3).map {
-      "; if the new value of \($0) is the cause, `\(next.recover($0.description))` brings the old one back"
+      "; if the new value of \($0) is the cause, `\(suggestions.recover($0.description))` brings the old one back"
     }.joined()
   }
 
   /// Has the node keep the values that it has, and note those that it is about to get.
-  func announce(_ context: RunContext) async throws(ConnectionFailure) -> Report {
-    guard step.switches, !node.secrets.files.isEmpty || history?.files.isEmpty == false else {
+  func backUp(context: ExecutionContext) async throws(ConnectionFailure) -> Report {
+    guard step.needsSwitch, !node.secrets.files.isEmpty || history?.files.isEmpty == false else {
       return Report()
     }
-    let answer = try await context.shell.ask(node.host, node.question)
+    let answer = try await context.shell.ask(node.host, node.fullQuery)
     // Other secrets do not show in the name of a NixOS system, which the lease has compared.
     guard answer.kept.record == step.answer?.kept.record, var history = node.secretHistory(answer) else {
       return node.finding(
-        RolloutRules.held, "has got other secrets since the plan was made",
-        help: "run `\(context.next.again)`")
+        RolloutRules.held, message: "has got other secrets since the plan was made",
+        help: "run `\(context.suggestions.retry)`")
     }
     if step.sendsSecrets {
-      var next = step.action == .install ? [:] : history.files
+      var nextFiles = step.action == .install ? [:] : history.files
       for file in files {
-        next[file.path] = file.digest.map { .init(mark: history.mark(digest: $0), key: file.key) }
+        nextFiles[file.path] = file.digest.map { .init(mark: history.mark(digest: $0), key: file.key) }
         if file.declaration?.kind == .key32, let key = file.key { history.dataKeys.insert(key) }
       }
-      history.announced = next == history.files ? [:] : next
-      if next.isEmpty { history.files = [:] }
+      history.announced = nextFiles == history.files ? [:] : nextFiles
+      if nextFiles.isEmpty { history.files = [:] }
     }
     var change: KeptSecrets.Change = .init()
     for file in files
-    where file.stored?.isPrivate == true && file.role != .hostKey && step.secrets.contains(file.path) {
+    where file.stored?.isPrivate == true && file.role != .hostKey && step.changedSecrets.contains(file.path) {
       if let bytes = file.bytes { change.tried[history.mark(of: bytes)] = bytes }
     }
-    let report: Report = try await node.keep(history, answer, context, with: change)
+    let report: Report = try await SecretHistoryWriter(node: node, answer: answer, context: context).write(
+      history, applying: change)
     // A rollback replaces no value, and a full disk must not prevent it.
-    guard report.hasErrors, step.rollback != nil, step.secrets.isEmpty else { return report }
-    context.tell(node, "cannot update the record of its secrets; the next rollout does that")
+    guard report.hasErrors, step.rollbackTarget != nil, step.changedSecrets.isEmpty else { return report }
+    context.log("cannot update the record of its secrets; the next rollout does that", on: node)
     return Report()
   }
 
   /// Has the node note what has arrived, and delete the values of two generations ago. If this fails, the next rollout does it.
-  func settle(_ context: RunContext) async {
-    guard !step.secrets.isEmpty, let answer = try? await context.shell.ask(node.host, node.question),
+  func finish(context: ExecutionContext) async {
+    guard !step.changedSecrets.isEmpty, let answer = try? await context.shell.ask(node.host, node.fullQuery),
       let history = node.secretHistory(answer)
     else { return }
     var change: KeptSecrets.Change = .init()
     change.dropsTried = true
-    _ = try? await node.keep(history, answer, context, with: change)
-  }
-}
-
-extension SecretHistory {
-  /// Whether a file of the store has a value that a rollout has replaced on the node.
-  func hasLeft(_ file: DeliveredFile) -> Bool {
-    guard let bytes = file.bytes, let key = file.key else { return false }
-    return hasLeft(bytes, of: key)
+    _ = try? await SecretHistoryWriter(node: node, answer: answer, context: context).write(
+      history, applying: change)
   }
 }

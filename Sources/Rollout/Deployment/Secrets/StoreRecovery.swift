@@ -1,3 +1,4 @@
+public import FleetAccess
 public import Diagnostics
 public import Encodings
 internal import FleetModel
@@ -8,9 +9,9 @@ internal import SecretStore
 /// The plan that copies secrets from the nodes into the store and, after the loss of a store, has the nodes trust the new
 /// one. No service restarts.
 public struct StoreRecovery: Sendable {
-  private let deployment: FleetDeployment
-  private let choices: DeploymentChoices
-  private let survey: FleetSurvey
+  private let fleet: ConnectedFleet
+  private let options: DeploymentOptions
+  private let snapshot: FleetSnapshot
   private let keys: CheckoutKeys
   /// What the chosen nodes have.
   private let source: NodeValues
@@ -18,55 +19,54 @@ public struct StoreRecovery: Sendable {
   private var values = NodeValues.Values()
   private var names: [Name] = []
   /// Nodes that get the store's release keys.
-  private var converted: [DeploymentNode] = []
+  private var converted: [FleetNode] = []
   private var costs: [String] = []
   /// What speaks against it.
   public private(set) var report: Report
 
   /// Asks the nodes, and plans.
-  public init(_ choices: DeploymentChoices, of deployment: FleetDeployment) async throws(CommandFailure) {
-    (self.deployment, self.choices) = (deployment, choices)
-    var nodes = deployment.nodes.filter { !choices.without.contains($0.name) }
-    nodes.read(nodes.contents(of: deployment.secrets))
-    keys = try deployment.checkoutKeys()
-    report = PlanCheck.placeholders(of: nodes)
-    survey = report.hasErrors ? FleetSurvey() : await FleetSurvey(nodes, deployment.shell)
-    source = NodeValues(nodes.filter { choices.nodes.contains($0.name) }, survey, of: deployment)
+  public init(_ options: DeploymentOptions, of fleet: ConnectedFleet) async throws {
+    (self.fleet, self.options) = (fleet, options)
+    var nodes = fleet.nodes.filter { !options.excludedNodes.contains($0.name) }
+    nodes.loadSecrets(from: nodes.readContents(of: fleet.secrets))
+    keys = try CheckoutKeys(fleet.secrets)
+    report = NodeCheck.placeholderFindings(of: nodes)
+    snapshot = report.hasErrors ? FleetSnapshot() : await FleetSnapshot(querying: nodes, shell: fleet.shell)
+    source = NodeValues(nodes.filter { options.nodes.contains($0.name) }, snapshot: snapshot, of: fleet)
     report.merge(source.report)
     guard !report.hasErrors else { return }
-    if choices.secrets.startsAnew { try await startAnew(nodes) } else { try await recover() }
+    if options.secrets.startsAnew { try await startAnew(nodes) } else { try await recover() }
   }
 
-  private mutating func recover() async throws(CommandFailure) {
-    for name in choices.secrets.recovered.sorted() {
+  private mutating func recover() async throws {
+    for name in options.secrets.recovered.sorted() {
       let found = try await source.current(
         source.files(of: name),
-        again: OfferedCommand(.secretsRecover, ["\(deployment.fleet.name.value)/\(name)"]))
+        again: OfferedCommand(.secretsRecover, ["\(fleet.name)/\(name)"]))
       guard !found.isEmpty else {
         throw CommandFailure(
           status: .findings, message: "no node has a value of \(name)",
           help: "take it from git's history or a backup")
       }
-      take(found, as: name, try contents(of: [name]))
+      take(found, as: name, store: try contents(of: [name]))
     }
   }
 
-  private mutating func startAnew(_ nodes: [DeploymentNode]) async throws(CommandFailure) {
-    let isSecond: Bool
-    do throws(SecretError) { isSecond = try deployment.secrets.isSecond() } catch { throw error.failure }
+  private mutating func startAnew(_ nodes: [FleetNode]) async throws {
+    let isSecond = try fleet.secrets.isSecond()
     guard !isSecond else {
       throw CommandFailure(
         status: .findings,
         message:
-          "\(deployment.secrets.path) is a second store, which cannot take nodes over from another secret store",
+          "\(fleet.secrets.path) is a second store, which cannot take nodes over from another secret store",
         help: "name the fleet's own store with --secrets")
     }
-    var trusting: [DeploymentNode] = []
-    var refusing: [DeploymentNode] = []
+    var trusting: [FleetNode] = []
+    var refusing: [FleetNode] = []
     for node in nodes {
-      guard let answer = survey[node.name] else { continue }
-      let isChosen = choices.nodes.contains(node.name)
-      switch keys.distrust(of: node, answer) {
+      guard let answer = snapshot[node.name] else { continue }
+      let isChosen = options.nodes.contains(node.name)
+      switch keys.distrust(of: node, answer: answer) {
       case nil where !answer.trust.keys.isEmpty: trusting.append(node)
       case nil: if isChosen, answer.status?.release != nil, !keys.held.isEmpty { converted.append(node) }
       case .otherKeys where !keys.held.isEmpty, .otherSecrets where !keys.held.isEmpty:
@@ -74,15 +74,15 @@ public struct StoreRecovery: Sendable {
       default: if isChosen { refusing.append(node) }
       }
     }
-    report.merge(keys.findings(refusing, survey, deployment.next))
+    report.merge(keys.findings(refusing, snapshot: snapshot, suggestions: fleet.suggestions))
     guard !report.hasErrors, !converted.isEmpty else { return }
-    try await rescue(unlessOn: NodeValues(trusting, survey, of: deployment))
+    try await rescue(unlessOn: NodeValues(trusting, snapshot: snapshot, of: fleet))
     costs += trustCosts
   }
 
   /// - Parameter trusting: Nodes that have taken this store already. What they run stays, so a late node undoes nothing.
-  private mutating func rescue(unlessOn trusting: NodeValues) async throws(CommandFailure) {
-    let declared = deployment.fleet.secrets.sorted { $0.key < $1.key }
+  private mutating func rescue(unlessOn trusting: NodeValues) async throws {
+    let declared = fleet.model.secrets.sorted { $0.key < $1.key }
     let store = try contents(of: declared.map(\.key))
     let wanted = declared.flatMap { name, secret in
       source.files(of: name).filter { file in
@@ -90,24 +90,24 @@ public struct StoreRecovery: Sendable {
       }
     }
     let found = try await source.current(
-      wanted, again: OfferedCommand(.secretsAdopt, ["\(deployment.fleet.name.value)"]))
+      wanted, again: OfferedCommand(.secretsAdopt, ["\(fleet.name)"]))
     let lost = Set(wanted).subtracting(found.keys)
     for (name, _) in declared {
       let files = source.files(of: name)
-      take(files.reduce(into: [:]) { $0[$1] = found[$1] }, as: name, store)
+      take(files.reduce(into: [:]) { $0[$1] = found[$1] }, as: name, store: store)
       if !files.isEmpty, files.allSatisfy(lost.contains) {
         costs.append("no node has \(name): its old value is lost, and a disk that it opened needs that value")
       }
     }
   }
 
-  private func contents(of names: [Name]) throws(CommandFailure) -> StoreContents {
-    let store = StoreContents(Set(names.flatMap(source.files)), of: deployment.secrets)
-    if let failure = store.failure { throw failure.failure }
+  private func contents(of names: [Name]) throws -> StoreContents {
+    let store = StoreContents(Set(names.flatMap(source.files)), of: fleet.secrets)
+    if let failure = store.failure { throw failure }
     return store
   }
 
-  private mutating func take(_ found: NodeValues.Values, as name: Name, _ store: StoreContents) {
+  private mutating func take(_ found: NodeValues.Values, as name: Name, store: StoreContents) {
     let new = found.filter { store.values[$0.key] != $0.value }
     guard !new.isEmpty else { return }
     values.merge(new) { $1 }
@@ -128,7 +128,7 @@ public struct StoreRecovery: Sendable {
   }
 
   private var trustCosts: [String] {
-    let trusts = converted.compactMap { survey[$0.name]?.trust }
+    let trusts = converted.compactMap { snapshot[$0.name]?.trust }
     let old = Set(trusts.flatMap(\.trusted)).subtracting(keys.published.map(\.key.identifier)).sorted()
     var costs = [
       "checkouts and CI jobs with the old store can no longer deploy"
@@ -139,7 +139,7 @@ public struct StoreRecovery: Sendable {
         "one signature is enough from now on: the secret store has too few keys for the nodes' threshold")
     }
     let changed = converted.flatMap { node in
-      node.secrets.files(at: survey[node.name].map(node.secrets.changed) ?? [])
+      node.secrets.files(at: snapshot[node.name].map(node.secrets.changed) ?? [])
     }
     for name in changed.filter({ if case .authority = $0.role { true } else { false } }).names {
       costs.append(
@@ -154,7 +154,7 @@ public struct StoreRecovery: Sendable {
 
   /// The plan for people, after the fleet's name.
   public var text: String {
-    let isAnew = choices.secrets.startsAnew
+    let isAnew = options.secrets.startsAnew
     guard !report.hasErrors else {
       return isAnew ? "cannot adopt the new secret store now\n" : "nothing can be recovered now\n"
     }
@@ -162,7 +162,7 @@ public struct StoreRecovery: Sendable {
       return "nothing to do: "
         + (isAnew ? "the nodes trust this secret store\n" : "the secret store has what the nodes run\n")
     }
-    var steps = names.isEmpty ? [] : ["copy \(names.listed) from the nodes to \(deployment.secrets.path)"]
+    var steps = names.isEmpty ? [] : ["copy \(names.listed) from the nodes to \(fleet.secrets.path)"]
     if !converted.isEmpty {
       let trusted = keys.published.map(\.key.identifier).joined(separator: ", ")
       steps.append("have \(converted.map(\.name).listed) trust no release key but \(trusted)")
@@ -181,20 +181,18 @@ public struct StoreRecovery: Sendable {
   }
 
   /// Writes the store first: once a node trusts it, a rollout could replace what was not rescued.
-  public func carryOut(talk: RolloutTalk) async throws(CommandFailure) -> Report {
-    do throws(SecretError) { try deployment.secrets.take(values, isKept: source.keeps) } catch {
-      throw error.failure
-    }
+  public func execute(with deployer: Deployer, progress: ProgressLog) async throws -> Report {
+    try fleet.secrets.take(values, isKept: source.keeps)
     guard !converted.isEmpty else { return Report() }
-    let leases = try Leases(changing: converted, among: converted, survey: survey, deployment.secrets)
-    let context = try deployment.begin(choices, talk: talk)
+    let leases = try Leases(changing: converted, among: converted, snapshot: snapshot, store: fleet.secrets)
+    let context = try deployer.beginRun(options: options, progress: progress)
     let archive = keys.published.reduce(into: TarArchive()) { $0.add($1.key.line, as: $1.name, mode: 0o644) }
-    return await leases.holding(context) {
-      await context.each(converted) { node throws(ConnectionFailure) in
-        context.tell(node, "gets the release keys")
-        let keeps = survey[node.name].map { keepsThreshold($0.trust) } ?? true
+    return await leases.whileHeld(context: context) {
+      await context.runOnEach(converted) { node throws(ConnectionFailure) in
+        context.log("gets the release keys", on: node)
+        let keeps = snapshot[node.name].map { keepsThreshold($0.trust) } ?? true
         let outcome = try await context.shell.trust(only: archive, keepsThreshold: keeps, on: node.host)
-        return context.refusal(outcome, node, "cannot replace its release keys")
+        return context.findings(for: outcome, on: node, message: "cannot replace its release keys")
       }
     }
   }

@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Diagnostics
 internal import Digests
 internal import FleetModel
@@ -12,7 +13,7 @@ struct TrustCheck {
   private typealias Keys = [[UInt8]]
 
   let plan: DeploymentPlan
-  let next: NextCommands
+  let suggestions: CommandSuggestions
 
   var report: Report {
     var built: [Name: Keys] = [:]
@@ -27,28 +28,30 @@ struct TrustCheck {
     for node in plan.nodes {
       // A node that is down loses nothing, and neither does one without peers, or one that changes with all of them.
       let groups = node.groups.filter { $0.voters.count > 1 && !changesAtOnce($0) }.map(\.name.value)
-      guard let answer = plan.survey?[node.name], plan.survey?.state(of: node).state == .ready,
+      guard let answer = plan.snapshot?[node.name], plan.snapshot?.state(of: node).state == .ready,
         !groups.isEmpty
       else { continue }
       for file in node.secrets.files {
         // Such a node gets another file first.
         guard case .authority(let name) = file.role, let new = built[name],
-          !plan.keys.authorities.contains(where: { $0.name == name && $0.untrusting[node.name] != nil }),
+          !plan.keyHandover.authorities.contains(where: { $0.name == name && $0.untrusting[node.name] != nil }
+          ),
           let old = answer.certificates[file.path].map(Self.keys), !Self.agree(old, new)
         else { continue }
         built[name] = nil
         let atOnce =
-          "`\(next.dropping("without").command(.deploy))"
-          + groups.filter { !plan.choices.together.contains($0) }.map { " --together \($0)" }.joined() + "`"
+          "`\(suggestions.removingOption("without").command(.deploy))"
+          + groups.filter { !plan.options.simultaneousGroups.contains($0) }.map { " --together \($0)" }
+          .joined() + "`"
         let help =
-          rotation(of: name, from: old, to: new, node.secrets.store?.folder).map {
+          rotation(of: name, from: old, to: new, store: node.secrets.store?.folder).map {
             "run \($0), and deploy each step of the rotation before the next"
           }
           ?? "get the secret store with the CA that the nodes use; if that is lost, run \(atOnce) to replace it with an interruption"
         report.merge(
           node.finding(
             RolloutRules.distrust,
-            "and the updated nodes would not trust each other's certificates of CA \(name)",
+            message: "and the updated nodes would not trust each other's certificates of CA \(name)",
             help: help))
       }
     }
@@ -56,12 +59,12 @@ struct TrustCheck {
   }
 
   private func changesAtOnce(_ group: QuorumGroup) -> Bool {
-    plan.choices.together.contains(group.name.value)
-      && group.voters.allSatisfy { plan.steps[$0.value] != nil || plan.survey?[$0.value] == nil }
+    plan.options.simultaneousGroups.contains(group.name.value)
+      && group.voters.allSatisfy { plan.steps[$0.value] != nil || plan.snapshot?[$0.value] == nil }
   }
 
   /// The commands for the furthest step of the store's rotation that a node can take; `nil` if none leads on from what it has.
-  private func rotation(of authority: Name, from running: Keys, to built: Keys, _ store: SecretFolder?)
+  private func rotation(of authority: Name, from running: Keys, to built: Keys, store: SecretFolder?)
     -> String?
   {
     let keys = { (generation: SecretFile.Generation) in
@@ -69,7 +72,7 @@ struct TrustCheck {
     }
     guard let old = keys(.old), let new = keys(.new) else { return nil }
     let command = { (step: RotationStep) in
-      "`\(next.command(.secrets, "--rotate", authority.description, "--step", step.rawValue))`"
+      "`\(suggestions.command(.secrets, "--rotate", authority.description, "--step", step.rawValue))`"
     }
     if Self.agree(running, new + old) { return command(.sign) }
     guard Self.agree(running, old + new) else { return nil }

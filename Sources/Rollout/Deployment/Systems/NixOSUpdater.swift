@@ -1,41 +1,46 @@
+internal import FleetAccess
 internal import Bundles
 internal import NodeConnections
 
 /// Activates or boots the system that the plan has brought to the node, and makes it the default when it is confirmed.
 struct NixOSUpdater: NodeUpdater {
-  let order: UpdateOrder
+  let request: UpdateRequest
 
-  private var step: DeploymentStep { order.step }
-  private var shell: NodeShell { order.context.shell }
+  private var step: DeploymentStep { request.step }
+  private var shell: NodeShell { request.context.shell }
   private var host: RemoteHost { step.node.host }
 
   let stagedBytes = 0
 
   func stage() async throws(ConnectionFailure) -> Outcome {
-    try await shell.run(.nixos(["keep", step.target]), on: host)
+    try await shell.run(.nixos(["keep", step.targetDigest]), on: host)
   }
 
-  func beginning(confirmWithin seconds: Int) -> NodeCommand {
-    let patience = order.context.choices.confirmWithin == nil ? "patient" : "strict"
+  func makeSwitchCommand(confirmWithin seconds: Int) -> NodeCommand {
+    let patience = request.context.options.confirmWithin == nil ? "patient" : "strict"
     let call =
       step.isTrialBoot
-      ? ["try_boot", step.target, "\(seconds)", step.system?.bootsOnce == true ? "once" : "default"]
-      : ["switch", step.target, "\(seconds)", patience, "\(step.node.activationSeconds)"]
-    var restarts = step.node.restarts(forSecrets: step.secrets)
+      ? [
+        "try_boot", step.targetDigest, "\(seconds)",
+        step.systemPreview?.bootsOnce == true ? "once" : "default",
+      ]
+      : ["switch", step.targetDigest, "\(seconds)", patience, "\(step.node.activationSeconds)"]
+    var restarts = step.node.restartedUnits(forSecrets: step.changedSecrets)
     if case .restart(let units) = step.action { restarts = units }
-    return .begin(nixos: call + [NodeShell.secretsDirectory] + restarts, secrets: order.secrets)
+    return .begin(nixos: call + [NodeShell.secretsDirectory] + restarts, secrets: request.secrets)
   }
 
-  func health(_ wait: HealthWait) async throws(ConnectionFailure) -> Outcome {
-    try await shell.health(wait, ofNixOS: step.node.question, isNew: step.action == .install, on: host)
+  func waitUntilHealthy(_ wait: HealthWait) async throws(ConnectionFailure) -> Outcome {
+    try await shell.health(wait, ofNixOS: step.node.fullQuery, isNew: step.action == .install, on: host)
   }
 
-  var confirmation: NodeCommand {
-    let label = step.next.flatMap { release in release.sequence.map { [release.version, "\($0)"] } } ?? []
-    return .nixos(["confirm", step.target, "\(Outcome.otherRelease.rawValue)"] + label)
+  var confirmCommand: NodeCommand {
+    let label =
+      step.targetRelease.flatMap { release in release.sequence.map { [release.version, "\($0)"] } } ?? []
+    return .nixos(["confirm", step.targetDigest, "\(Outcome.otherRelease.rawValue)"] + label)
   }
 
-  func revert() async throws(ConnectionFailure) -> Outcome {
+  func beginRollback() async throws(ConnectionFailure) -> Outcome {
     try await shell.run(.begin(nixos: ["revert"]), on: host)
   }
 }

@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Diagnostics
 internal import NodeConnections
 
@@ -11,22 +12,22 @@ protocol NodeUpdater: Sendable {
   /// Brings the release to the node; nothing that runs changes.
   func stage() async throws(ConnectionFailure) -> Outcome
   /// What begins the switch. The node undoes that unless `confirmation` follows in time.
-  func beginning(confirmWithin seconds: Int) async throws(ConnectionFailure) -> NodeCommand
+  func makeSwitchCommand(confirmWithin seconds: Int) async throws(ConnectionFailure) -> NodeCommand
   /// Waits until all services are ready, and stay so.
-  func health(_ wait: HealthWait) async throws(ConnectionFailure) -> Outcome
-  var confirmation: NodeCommand { get }
+  func waitUntilHealthy(_ wait: HealthWait) async throws(ConnectionFailure) -> Outcome
+  var confirmCommand: NodeCommand { get }
   /// Begins to undo the switch now, unless it was confirmed or undone.
-  func revert() async throws(ConnectionFailure) -> Outcome
+  func beginRollback() async throws(ConnectionFailure) -> Outcome
 }
 
 /// Everything that an updater may need for its step.
-struct UpdateOrder: Sendable {
+struct UpdateRequest: Sendable {
   let step: DeploymentStep
   /// A tar archive.
   let secrets: [UInt8]
   /// Whether the plan has accepted that a group has no majority meanwhile.
   let isWithoutMajority: Bool
-  @Indirect private(set) var context: RunContext
+  @Indirect private(set) var context: ExecutionContext
   /// The units that start before the others do; none if all start at once.
   var firstUnits: [String] = []
   /// See `FleetMoves.unitOrder`.

@@ -1,4 +1,5 @@
 internal import CommandLineKit
+internal import FleetAccess
 internal import Deployment
 internal import Diagnostics
 internal import FleetModel
@@ -140,11 +141,11 @@ struct DeployCommand: RolloutCommand {
   }
 
   /// Sets a release or the secrets as the rollout's goal, with the options for downgrades, kept lines and data.
-  func configure(_ settings: inout DeploymentChoices, for deployment: FleetDeployment) {
+  func configure(_ settings: inout DeploymentOptions, for fleet: ConnectedFleet) {
     settings.goal = payload == .secrets ? .secrets : .release
-    settings.resumes = payload == .lastBuild
+    settings.isResuming = payload == .lastBuild
     settings.allowsDowngrade = allowsDowngrade
-    settings.overwritten = keptLinesToOverwrite
+    settings.overwrittenLinePrefixes = keptLinesToOverwrite
     settings.chooseData { option in option == missingDataPolicy?.rawValue }
     settings.directoriesToSetAside = directoriesToSetAside
   }

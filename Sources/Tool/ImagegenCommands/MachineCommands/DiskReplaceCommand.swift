@@ -1,5 +1,6 @@
+internal import FleetAccess
 internal import CommandLineKit
-internal import Deployment
+internal import DiskRepair
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
@@ -64,13 +65,13 @@ struct DiskReplaceCommand: MachineCommand {
         throw CommandFailure.usage(
           "disk replace needs a node, and \(nodeName) is a fleet", help: "name the node")
       }
-      report = try await session.withNodes(of: part, words: repeatedArguments) { deployment in
+      report = try await session.withNodes(of: part, words: repeatedArguments) { fleet in
         let planned = try await DiskReplacement.plan(
-          for: node, of: deployment, with: disk, mayErase: mayErase)
+          for: node, of: fleet, with: disk, mayErase: mayErase)
         guard let plan = planned.value else { return planned.report }
         members = plan.members
         guard try confirm(plan, in: session) else { return planned.report }
-        let findings = await plan.carryOut()
+        let findings = await plan.execute()
         isReplaced = !findings.hasErrors
         if isReplaced { session.tell(plan.farewell) }
         return findings

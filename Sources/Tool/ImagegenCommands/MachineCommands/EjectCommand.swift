@@ -34,10 +34,10 @@ struct EjectCommand: MachineCommand {
     if let part = selection.parts.first {
       let command = RepeatedCommand(
         verb: .eject, arguments: nodes.repeatedArguments(for: part), decisions: rollout.decisions)
-      try await runner.withDeployment(of: part, offering: command) { deployment in
-        let settings = try rollout.resolve(for: part.nodes, in: deployment, jobs: session.jobs)
-        return try await runner.runRemoval(in: deployment) {
-          try await FleetEjection(settings, of: deployment)
+      try await runner.withConnectedFleet(of: part, offering: command) { fleet in
+        let settings = try rollout.resolve(for: part.nodes, in: fleet, jobs: session.jobs)
+        return try await runner.runRemoval(in: fleet) {
+          try await FleetEjection(settings, of: fleet)
         }
       }
     }

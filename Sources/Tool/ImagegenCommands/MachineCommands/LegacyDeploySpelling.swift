@@ -1,5 +1,5 @@
-internal import CommandLineKit
 internal import Deployment
+internal import CommandLineKit
 
 /// A hidden option of `deploy` that stands for another command, such as `deploy --restart` for `restart`.
 ///

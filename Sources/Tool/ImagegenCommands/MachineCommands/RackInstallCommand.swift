@@ -1,6 +1,6 @@
+internal import FleetAccess
 internal import Building
 internal import CommandLineKit
-internal import Deployment
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import DiskGuard

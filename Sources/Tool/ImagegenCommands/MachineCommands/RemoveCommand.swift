@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import CommandLineKit
 internal import Deployment
 internal import Diagnostics
@@ -54,15 +55,15 @@ struct RemoveCommand: MachineCommand {
     try selection.requireOneFleet(for: pins.isEmpty ? session.commandName : "--pin")
     let runner = try FleetRunner(session: session, selection: selection, consent: consent, pins: pins)
     if let part = selection.parts.first {
-      try await runner.withDeployment(of: part, offering: repeatedCommand(for: part)) { deployment in
-        let node = try deployment.node(nodeName)
+      try await runner.withConnectedFleet(of: part, offering: repeatedCommand(for: part)) { fleet in
+        let node = try fleet.node(named: nodeName)
         guard part.nodes.contains(node.name) else {
           throw CommandFailure.usage(
             "--remove names \(nodeName), and the operands do not",
             help: "run `\(imagegen: .remove, nodeName)`")
         }
-        return try await runner.runRemoval(in: deployment) {
-          try await MemberRemoval(of: node, from: deployment, scope)
+        return try await runner.runRemoval(in: fleet) {
+          try await MemberRemoval(of: node, from: fleet, scope)
         }
       }
     }

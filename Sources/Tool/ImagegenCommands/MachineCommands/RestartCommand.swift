@@ -1,4 +1,5 @@
 internal import CommandLineKit
+internal import FleetAccess
 internal import Deployment
 internal import Diagnostics
 internal import FleetModel
@@ -69,8 +70,8 @@ struct RestartCommand: RolloutCommand {
   }
 
   /// Sets a restart of the services as the rollout's goal, or throws if one of them cannot be restarted.
-  func configure(_ settings: inout DeploymentChoices, for deployment: FleetDeployment) throws {
-    settings.goal = .restart(Set(try services.map { try deployment.restartable($0) }))
+  func configure(_ settings: inout DeploymentOptions, for fleet: ConnectedFleet) throws {
+    settings.goal = .restart(Set(try services.map { try fleet.restartableService(named: $0) }))
   }
 
   /// Returns the operands in the right order if the services were typed after the nodes, and nil otherwise.

@@ -1,4 +1,5 @@
 internal import CommandLineKit
+internal import FleetAccess
 internal import Deployment
 internal import Diagnostics
 internal import FleetModel
@@ -38,7 +39,7 @@ struct RollbackCommand: RolloutCommand {
   private static let storeHashAlphabet: String = "0123456789abcdfghijklmnpqrsvwxyz"
 
   private let nodes: NodeOperands
-  private let destination: DeploymentChoices.Destination
+  private let destination: DeploymentOptions.RollbackDestination
   let planning: PlanOptions
   let rollout: RolloutOptions
   let payload: RolloutPayload = .nothing
@@ -61,7 +62,7 @@ struct RollbackCommand: RolloutCommand {
     operands = arguments.operands
   }
 
-  init(_ session: Session, nodes: NodeOperands, destination: DeploymentChoices.Destination) throws {
+  init(_ session: Session, nodes: NodeOperands, destination: DeploymentOptions.RollbackDestination) throws {
     self.nodes = nodes
     self.destination = destination
     planning = try PlanOptions(session)
@@ -97,9 +98,9 @@ struct RollbackCommand: RolloutCommand {
   }
 
   /// Sets a rollback to the chosen release as the rollout's goal.
-  func configure(_ settings: inout DeploymentChoices, for deployment: FleetDeployment) {
+  func configure(_ settings: inout DeploymentOptions, for fleet: ConnectedFleet) {
     settings.goal = .rollback
-    settings.destination = destination
+    settings.rollbackDestination = destination
   }
 
   /// Returns the operands in the right order if the version was typed before the nodes, and nil otherwise.

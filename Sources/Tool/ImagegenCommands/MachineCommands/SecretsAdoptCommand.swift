@@ -1,5 +1,5 @@
-internal import CommandLineKit
 internal import Deployment
+internal import CommandLineKit
 internal import Diagnostics
 internal import Pipeline
 
@@ -37,11 +37,12 @@ struct SecretsAdoptCommand: MachineCommand {
     if let part = selection.parts.first {
       let command = RepeatedCommand(
         verb: .secretsAdopt, arguments: [part.fleetName] + part.nodeArguments, decisions: rollout.exclusions)
-      try await runner.withDeployment(of: part, offering: command) { deployment in
-        let settings = try rollout.resolve(for: part.nodes, in: deployment, jobs: session.jobs) { settings in
+      try await runner.withConnectedFleet(of: part, offering: command) { connectedFleet in
+        let settings = try rollout.resolve(for: part.nodes, in: connectedFleet, jobs: session.jobs) {
+          settings in
           settings.secrets.startsAnew = true
         }
-        return try await runner.recoverSecrets(from: deployment, settings: settings)
+        return try await runner.recoverSecrets(from: connectedFleet, settings: settings)
       }
     }
     return try runner.printResult()

@@ -1,5 +1,6 @@
-internal import CommandLineKit
+internal import FleetAccess
 internal import Deployment
+internal import CommandLineKit
 internal import Diagnostics
 internal import FleetModel
 internal import Pipeline
@@ -38,11 +39,11 @@ struct SecretsRecoverCommand: MachineCommand {
     if let part = selection.parts.first {
       let command = RepeatedCommand(
         verb: .secretsRecover, arguments: secrets.repeatedArguments(for: part), decisions: rollout.exclusions)
-      try await runner.withDeployment(of: part, offering: command) { deployment in
-        let settings = try rollout.resolve(for: part.nodes, in: deployment, jobs: session.jobs) { settings in
-          settings.secrets.recovered = try deployment.fleet.resolveSecrets(secrets.names)
+      try await runner.withConnectedFleet(of: part, offering: command) { fleet in
+        let settings = try rollout.resolve(for: part.nodes, in: fleet, jobs: session.jobs) { settings in
+          settings.secrets.recovered = try fleet.model.resolveSecrets(secrets.names)
         }
-        return try await runner.recoverSecrets(from: deployment, settings: settings)
+        return try await runner.recoverSecrets(from: fleet, settings: settings)
       }
     }
     return try runner.printResult()

@@ -1,4 +1,5 @@
 internal import CommandLineKit
+internal import FleetAccess
 internal import Deployment
 internal import Diagnostics
 internal import FleetModel
@@ -51,8 +52,8 @@ struct SecretsRestoreCommand: RolloutCommand {
   }
 
   /// Sets the previous values of the secrets as the rollout's goal, or throws if the fleet lacks one of the secrets.
-  func configure(_ settings: inout DeploymentChoices, for deployment: FleetDeployment) throws {
+  func configure(_ settings: inout DeploymentOptions, for fleet: ConnectedFleet) throws {
     settings.goal = .secrets
-    settings.secrets.restored = try deployment.fleet.resolveSecrets(secrets.names)
+    settings.secrets.restored = try fleet.model.resolveSecrets(secrets.names)
   }
 }

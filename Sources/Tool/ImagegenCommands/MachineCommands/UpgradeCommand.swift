@@ -1,4 +1,5 @@
 internal import CommandLineKit
+internal import FleetAccess
 internal import Deployment
 internal import Diagnostics
 internal import Pipeline
@@ -49,7 +50,7 @@ struct UpgradeCommand: RolloutCommand {
   }
 
   /// Sets an upgrade of the packages as the rollout's goal.
-  func configure(_ settings: inout DeploymentChoices, for deployment: FleetDeployment) {
+  func configure(_ settings: inout DeploymentOptions, for fleet: ConnectedFleet) {
     settings.goal = .upgrade
   }
 }

@@ -1,6 +1,6 @@
+internal import FleetAccess
 internal import Building
 internal import CommandLineKit
-internal import Deployment
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import FleetModel
@@ -96,7 +96,7 @@ enum BuildCommand {
     let fleet: Name = part.context.fleet.name.value
     let nodes: [String] = part.isByName ? part.nodes.map { "\(fleet)/\($0)" } : ["\(fleet)"]
     let command = { (verb: String, options: [String]) in
-      "`\(session.nextCommands(part, verb: verb, words: nodes + options).again)`"
+      "`\(session.suggestions(part, verb: verb, words: nodes + options).retry)`"
     }
     if outputs.contains(.netboot), Session.lab == nil, !part.context.fleet.formed.value {
       return command("publish", ["--to", "pxe"]) + " writes a PXE directory"

@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import CommandLineKit
 internal import Deployment
 internal import DiagnosticRendering
@@ -14,8 +15,8 @@ enum HistoryCommand {
     var report = selection.report.errors
     var nodes: [JSONValue] = []
     for part in selection.parts where !selection.report.hasErrors {
-      let found = try await session.withReachableNodes(of: part, words: operands.words) { deployment, _ in
-        let history = await FleetHistory(of: part.nodes, in: deployment)
+      let found = try await session.withReachableNodes(of: part, words: operands.words) { fleet, _ in
+        let history = await FleetHistory(of: part.nodes, in: fleet)
         if session.format == .text { try Console.print(rows: history.text + TextTable.text(history.rows)) }
         nodes += history.values
         return history.report

@@ -1,5 +1,6 @@
+internal import FleetAccess
 internal import CommandLineKit
-internal import Deployment
+internal import RemoteCommands
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
@@ -17,7 +18,7 @@ enum LogsCommand {
     let collected = Mutex<[JSONValue]>([])
     let report = try await session.withChosenNodes(of: options.selection, words: options.words) { nodes in
       let width = nodes.map(\.label.count).max() ?? 0
-      let journal = try FleetJournal(of: nodes, choice) { entries throws(CommandFailure) in
+      let journal = try FleetJournal(of: nodes, choice) { entries throws in
         if isDocument {
           collected.withLock { $0 += entries.map(\.value) }
         } else {

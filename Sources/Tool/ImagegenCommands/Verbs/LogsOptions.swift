@@ -1,5 +1,5 @@
 internal import CommandLineKit
-internal import Deployment
+internal import RemoteCommands
 internal import Diagnostics
 internal import FleetModel
 internal import Pipeline

@@ -1,5 +1,5 @@
+internal import FleetAccess
 internal import CommandLineKit
-internal import Deployment
 internal import Diagnostics
 internal import Encodings
 internal import FleetModel

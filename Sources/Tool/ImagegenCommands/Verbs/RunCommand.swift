@@ -1,5 +1,6 @@
+internal import FleetAccess
 internal import CommandLineKit
-internal import Deployment
+internal import RemoteCommands
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings

@@ -1,5 +1,5 @@
+internal import FleetAccess
 internal import CommandLineKit
-internal import Deployment
 internal import Diagnostics
 internal import FleetModel
 internal import Pipeline

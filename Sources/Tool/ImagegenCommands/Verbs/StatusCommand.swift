@@ -1,5 +1,6 @@
+internal import FleetAccess
 internal import CommandLineKit
-internal import Deployment
+internal import FleetStatus
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
@@ -17,12 +18,12 @@ enum StatusCommand {
     var report = selection.report.errors
     var members: [JSONValue.Member] = []
     if let part = selection.parts.first, !report.hasErrors {
-      report = try await session.withNodes(of: part, words: operands) { deployment in
+      report = try await session.withNodes(of: part, words: operands) { fleet in
         let overview = await FleetOverview(
-          asking: deployment, about: part.isByName ? Set(part.nodes) : nil, now: HostClock.secondsSince1970)
+          asking: fleet, about: part.isByName ? Set(part.nodes) : nil, now: HostClock.secondsSince1970)
         if session.format == .text { try Console.print(rows: overview.text + TextTable.text(overview.rows)) }
         members = overview.members
-        return deployment.completing(overview.report, about: part.nodes)
+        return fleet.addingProfileFindings(to: overview.report, about: part.nodes)
       }
     }
     try session.show(report, sources: selection.registry, members: members, isFitted: true)

@@ -1,4 +1,5 @@
 internal import CommandLineKit
+internal import FleetAccess
 internal import Deployment
 internal import Diagnostics
 
@@ -21,7 +22,8 @@ struct HostKeyPin {
   }
 
   /// Stores the node's host key as trusted, provided that it has this fingerprint.
-  nonisolated(nonsending) func store(in deployment: FleetDeployment) async throws {
-    try await deployment.pin(deployment.node(node), fingerprint: fingerprint)
+  nonisolated(nonsending) func store(in connectedFleet: ConnectedFleet) async throws {
+    try await HostKeyPinning(fleet: connectedFleet).pin(
+      connectedFleet.node(named: node), fingerprint: fingerprint)
   }
 }

@@ -1,4 +1,5 @@
 internal import CommandLineKit
+internal import FleetAccess
 internal import Deployment
 internal import Diagnostics
 internal import FleetModel
@@ -53,17 +54,17 @@ struct RolloutOptions {
   private var atOnce: AtOnce?
   private var skippedRules: [String] = []
   private var unitsAllowedToFail: [String] = []
-  private var reboot: DeploymentChoices.Reboot = .never
+  private var reboot: DeploymentOptions.RebootPolicy = .never
   private var confirmationTimeoutInSeconds: Int?
   private(set) var pins: [HostKeyPin] = []
   private(set) var replacedKeys: [String] = []
   /// The options that also hold for the next rollout, and that every offered rollout therefore repeats.
-  let decisions: [NextCommands.Decision]
+  let decisions: [CommandSuggestions.PersistentOption]
   /// The options that only a repetition of the same command needs.
   private(set) var repeatedArguments: [String] = []
 
   /// The `--without` options, which are the only decisions that apply to a command without steps.
-  var exclusions: [NextCommands.Decision] { excludedNodes.map { ("without", $0) } }
+  var exclusions: [CommandSuggestions.PersistentOption] { excludedNodes.map { ("without", $0) } }
 
   init(excludedNodes: [String] = [], interruptedGroups: [String] = []) {
     self.excludedNodes = excludedNodes
@@ -88,7 +89,7 @@ struct RolloutOptions {
     atOnce = try arguments.parseAtOnce()
     confirmationTimeoutInSeconds = try arguments.value("confirm-within").map(Self.parseConfirmationTimeout)
     unitsAllowedToFail = arguments.values("allow-failed")
-    reboot = arguments.value("reboot").flatMap(DeploymentChoices.Reboot.init) ?? .never
+    reboot = arguments.value("reboot").flatMap(DeploymentOptions.RebootPolicy.init) ?? .never
     replacedKeys = arguments.values("replace-key")
     repeatedArguments = arguments.words(of: "canary", "replace-key")
   }
@@ -109,22 +110,22 @@ struct RolloutOptions {
   ///
   /// - Parameter configure: Adds the settings that are specific to the command.
   func resolve(
-    for nodes: [Name], in deployment: FleetDeployment, jobs: Int,
-    configure: (inout DeploymentChoices) throws -> Void = { _ in }
-  ) throws -> DeploymentChoices {
-    let fleet = deployment.fleet
-    var settings = DeploymentChoices()
+    for nodes: [Name], in connectedFleet: ConnectedFleet, jobs: Int,
+    configure: (inout DeploymentOptions) throws -> Void = { _ in }
+  ) throws -> DeploymentOptions {
+    let fleet = connectedFleet.model
+    var settings = DeploymentOptions()
     settings.secrets.replacedKeys = try fleet.resolveSecrets(replacedKeys)
     try configure(&settings)
-    settings.without = Set(try excludedNodes.map { try deployment.node($0).name })
-    settings.nodes = Set(nodes).subtracting(settings.without)
-    settings.canary = try canary.map { try deployment.node($0).name }
-    settings.interrupted = try fleet.resolveGroups(interruptedGroups + groupsUpdatedTogether)
-    settings.together = try fleet.resolveGroups(groupsUpdatedTogether)
+    settings.excludedNodes = Set(try excludedNodes.map { try connectedFleet.node(named: $0).name })
+    settings.nodes = Set(nodes).subtracting(settings.excludedNodes)
+    settings.canary = try canary.map { try connectedFleet.node(named: $0).name }
+    settings.interruptibleGroups = try fleet.resolveGroups(interruptedGroups + groupsUpdatedTogether)
+    settings.simultaneousGroups = try fleet.resolveGroups(groupsUpdatedTogether)
     settings.atOnce = atOnce ?? fleet.atOnce?.value
     settings.jobs = jobs
-    settings.skipped = skippedRules
-    settings.allowedFailures = Set(try unitsAllowedToFail.map { try deployment.waivableUnit($0) })
+    settings.skippedRules = skippedRules
+    settings.allowedFailures = Set(try unitsAllowedToFail.map { try connectedFleet.waivableUnit(named: $0) })
     settings.reboot = reboot
     settings.confirmWithin = confirmationTimeoutInSeconds
     return settings
@@ -133,7 +134,7 @@ struct RolloutOptions {
   /// Throws a usage error unless `--skip` accepts this rule code.
   private static func requireSkippableRule(_ code: String) throws {
     let isNodeRule = code.hasPrefix("ND") && Int(code.dropFirst(2)) != nil
-    guard isNodeRule || DeploymentChoices.ownWaivers.contains(code) else {
+    guard isNodeRule || DeploymentOptions.toolRules.contains(code) else {
       throw CommandFailure.usage(
         "--skip needs a rule of the nodes such as ND041, not \(code)", help: "use the code of a refusal")
     }

@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Deployment
 internal import Diagnostics
 
@@ -5,32 +6,37 @@ internal import Diagnostics
 extension FleetRunner {
   /// Plans the removal or ejection of nodes, has the plan confirmed, and executes it.
   nonisolated(nonsending) func runRemoval(
-    in deployment: FleetDeployment, makePlan: nonisolated(nonsending) () async throws -> any FinalPlan
+    in connectedFleet: ConnectedFleet, makePlan: nonisolated(nonsending) () async throws -> any FinalPlan
   ) async throws -> Report {
     let plan = try await makePlan()
     report.merge(plan.report)
     let summary = PlanSummary(
       text: plan.text, json: plan.value, isExecutable: !plan.report.hasErrors && !plan.isEmpty)
     // Voters may have failed while the question was open.
-    let decision = try await confirm(summary, for: deployment) { try await makePlan().report }
+    let decision = try await confirm(summary, for: connectedFleet) { try await makePlan().report }
     guard decision.isAccepted else { return decision.errors }
-    let findings = try await plan.carryOut(in: deployment, talk: session.rolloutTalk)
-    if !findings.hasErrors { session.tell(plan.summary(deployment.next)) }
+    let findings = try await plan.execute(
+      with: Deployer(fleet: connectedFleet), progress: session.progressLog)
+    if !findings.hasErrors { session.tell(plan.summary(suggestions: connectedFleet.suggestions)) }
     return findings
   }
 
   /// Plans to copy secrets from the nodes into the secret store, has the plan confirmed, and executes it.
-  nonisolated(nonsending) func recoverSecrets(from deployment: FleetDeployment, settings: DeploymentChoices)
+  nonisolated(nonsending) func recoverSecrets(
+    from connectedFleet: ConnectedFleet, settings: DeploymentOptions
+  )
     async throws -> Report
   {
-    let plan = try await StoreRecovery(settings, of: deployment)
+    let plan = try await StoreRecovery(settings, of: connectedFleet)
     let summary = PlanSummary(
       text: plan.text, json: plan.value, isExecutable: !plan.report.hasErrors && !plan.isEmpty)
-    let decision = try await confirm(summary, for: deployment, recheck: { Report() })
+    let decision = try await confirm(summary, for: connectedFleet, recheck: { Report() })
     guard decision.isAccepted else { return plan.report }
-    let findings = try await plan.carryOut(talk: session.rolloutTalk)
+    let findings = try await plan.execute(
+      with: Deployer(fleet: connectedFleet), progress: session.progressLog)
     if !findings.hasErrors {
-      session.tell("done; commit or back up the secret store, then run `\(deployment.next.command(.deploy))`")
+      session.tell(
+        "done; commit or back up the secret store, then run `\(connectedFleet.suggestions.command(.deploy))`")
     }
     return findings
   }

@@ -1,4 +1,4 @@
-internal import Deployment
+internal import FleetAccess
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
@@ -37,20 +37,20 @@ final class FleetRunner {
   }
 
   /// Loads a fleet's nodes, pins their host keys, runs `work` and collects its findings. Does nothing after an error.
-  nonisolated(nonsending) func withDeployment(
+  nonisolated(nonsending) func withConnectedFleet(
     of part: FleetSelection.Part, offering command: RepeatedCommand,
-    work: nonisolated(nonsending) (FleetDeployment) async throws -> Report
+    work: nonisolated(nonsending) (ConnectedFleet) async throws -> Report
   ) async throws {
     guard !report.hasErrors else { return }
     let arguments = command.arguments + (consent.assumesYes ? ["--yes"] : [])
     let findings = try await session.withNodes(
       of: part, verb: command.verb.rawValue, words: arguments, decisions: command.decisions
-    ) { deployment in
-      let profileErrors = deployment.findings(againstRollbackOf: part.nodes)
+    ) { fleet in
+      let profileErrors = fleet.findings(againstRollbackOf: part.nodes)
       guard !profileErrors.hasErrors else { return profileErrors }
-      report.merge(deployment.caveat)
-      for pin in pins { try await pin.store(in: deployment) }
-      return try await work(deployment)
+      report.merge(fleet.profileWarning)
+      for pin in pins { try await pin.store(in: fleet) }
+      return try await work(fleet)
     }
     report.merge(findings)
   }
@@ -59,18 +59,18 @@ final class FleetRunner {
   ///
   /// - Parameter recheck: Returns errors if the plan no longer holds after the question.
   nonisolated(nonsending) func confirm(
-    _ plan: PlanSummary, for deployment: FleetDeployment,
+    _ plan: PlanSummary, for fleet: ConnectedFleet,
     recheck: nonisolated(nonsending) () async throws -> Report
   ) async throws -> Confirmation.Decision {
     // After the rollout of an earlier fleet, Ctrl-C no longer ends the program.
     let confirmation = Confirmation(
       question: "Carry out this plan?", consent: consent, declinesAfterInterruption: true)
     guard plan.isExecutable else {
-      try show(plan, for: deployment)
+      try show(plan, for: fleet)
       return .stopped(.done)
     }
     let decision = try await confirmation.request(
-      showingPlan: { try show(plan, for: deployment) }, recheck: recheck)
+      showingPlan: { try show(plan, for: fleet) }, recheck: recheck)
     if case .stopped = decision, consent.isInteractive { session.tell("nothing was changed") }
     return decision
   }
@@ -91,12 +91,12 @@ final class FleetRunner {
   }
 
   /// Prints a plan, or keeps it for the JSON document. If nobody will be asked, it offers the command with `--yes`.
-  private func show(_ plan: PlanSummary, for deployment: FleetDeployment) throws {
+  private func show(_ plan: PlanSummary, for fleet: ConnectedFleet) throws {
     plans.append(plan.json)
     guard session.format == .text else { return }
-    var text = "\(deployment.fleet.name.value): " + plan.text
+    var text = "\(fleet.name): " + plan.text
     if plan.isExecutable, !consent.isInteractive, !consent.assumesYes {
-      text += "nothing was changed; run `\(deployment.next.again) --yes` to do this\n"
+      text += "nothing was changed; run `\(fleet.suggestions.retry) --yes` to do this\n"
     }
     try Console.print(FittedText.of(text))
     if let note = plan.note { session.tell(note) }

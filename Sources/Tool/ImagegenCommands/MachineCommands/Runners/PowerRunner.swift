@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Deployment
 internal import DiagnosticRendering
 internal import Diagnostics
@@ -170,9 +171,9 @@ final class PowerRunner {
       guard running.contains(where: { $0.memberships.contains(where: \.votes) }) else { continue }
       let stopping = Set(running.map(\.name.value))
       let fleetFindings = try await session.withNodes(of: part, words: options.repeatedArguments) {
-        deployment in
-        await deployment.findings(
-          againstOutageOf: stopping, comeBack: change.goal == .on, interrupted: interrupted)
+        connectedFleet in
+        await OutageCheck(fleet: connectedFleet, stoppingNodes: stopping, isRestart: change.goal == .on)
+          .run(interruptibleGroups: interrupted)
       }
       findings.merge(fleetFindings)
     }

@@ -1,4 +1,4 @@
-internal import Deployment
+internal import FleetAccess
 internal import Diagnostics
 
 /// The command line that makes the same plan again. Messages offer it, always in its current spelling.
@@ -7,5 +7,5 @@ struct RepeatedCommand {
   /// The operands and options, without `--yes` and the decisions.
   let arguments: [String]
   /// The options that other offered commands for this fleet need as well.
-  var decisions: [NextCommands.Decision] = []
+  var decisions: [CommandSuggestions.PersistentOption] = []
 }

@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Deployment
 internal import Pipeline
 
@@ -14,7 +15,7 @@ protocol RolloutCommand: MachineCommand {
   func repeatedCommand(for part: FleetSelection.Part) -> RepeatedCommand
 
   /// Sets the goal of the rollout, and any other settings that only this command has.
-  func configure(_ settings: inout DeploymentChoices, for deployment: FleetDeployment) throws
+  func configure(_ settings: inout DeploymentOptions, for fleet: ConnectedFleet) throws
 }
 
 /// The part of the profiles that a rollout sends to the nodes, which decides what is built first.

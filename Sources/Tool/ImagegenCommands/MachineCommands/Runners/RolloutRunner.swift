@@ -1,4 +1,5 @@
 internal import Building
+internal import FleetAccess
 internal import Deployment
 internal import DiagnosticRendering
 internal import Diagnostics
@@ -39,8 +40,8 @@ struct RolloutRunner {
         let findings = try await runner.buildNodes(of: part)
         fleets.report.merge(findings)
       }
-      try await fleets.withDeployment(of: part, offering: command.repeatedCommand(for: part)) { deployment in
-        try await runner.updateNodes(of: part, in: deployment)
+      try await fleets.withConnectedFleet(of: part, offering: command.repeatedCommand(for: part)) { fleet in
+        try await runner.updateNodes(of: part, in: fleet)
       }
     }
     return fleets
@@ -72,70 +73,74 @@ struct RolloutRunner {
 
   /// Plans the rollout of one fleet, has the plan confirmed, and executes it.
   private nonisolated(nonsending) func updateNodes(
-    of part: FleetSelection.Part, in deployment: FleetDeployment
+    of part: FleetSelection.Part, in fleet: ConnectedFleet
   ) async throws -> Report {
     let hook = RolloutHook(part.context)
-    let settings = try command.rollout.resolve(for: part.nodes, in: deployment, jobs: session.jobs) {
+    let settings = try command.rollout.resolve(for: part.nodes, in: fleet, jobs: session.jobs) {
       settings in
-      try command.configure(&settings, for: deployment)
+      try command.configure(&settings, for: fleet)
     }
-    session.note(deployment.notes(on: settings))
-    let (plan, pinningAdvice) = try await makePlan(for: deployment, settings: settings)
+    session.note(settings.notes(for: fleet))
+    let deployer = Deployer(fleet: fleet)
+    let (plan, pinningAdvice) = try await makePlan(with: deployer, settings: settings)
     fleets.report.merge(plan.report)
     let summary = FleetRunner.PlanSummary(
-      text: plan.text(deployment.next), json: plan.value,
+      text: PlanText(plan, suggestions: fleet.suggestions).text, json: PlanJSON(plan).value,
       isExecutable: !plan.report.hasErrors && !plan.isEmpty,
       note: pinningAdvice)
-    let decision = try await fleets.confirm(summary, for: deployment) {
-      await deployment.changes(since: plan)
+    let decision = try await fleets.confirm(summary, for: fleet) {
+      await StalePlanCheck(fleet: fleet).findChanges(since: plan)
     }
-    if consent.assumesYes, plan.isEmpty, !plan.report.hasErrors { try deployment.close(plan) }
+    if consent.assumesYes, plan.isEmpty, !plan.report.hasErrors {
+      try deployer.completeStoppedRollout(given: plan)
+    }
     guard decision.isAccepted else { return decision.errors }
     // A warning may explain why the rollout fails.
     if session.format == .text, !fleets.report.diagnostics.isEmpty { try fleets.flushFindings() }
-    return try await execute(plan, in: deployment, hook: hook)
+    return try await execute(plan, with: deployer, hook: hook)
   }
 
   /// Plans the rollout. If nodes have unknown host keys, it offers to pin them and plans again.
   ///
   /// - Returns: The plan, and advice on the host keys that remain unknown.
   private nonisolated(nonsending) func makePlan(
-    for deployment: FleetDeployment, settings: DeploymentChoices
+    with deployer: Deployer, settings: DeploymentOptions
   ) async throws -> (plan: DeploymentPlan, pinningAdvice: String?) {
-    let plan = try await deployment.plan(
-      settings, isOffline: command.planning.isOffline, talk: session.rolloutTalk)
-    let offer = await deployment.pinOffer(plan)
+    let plan = try await deployer.plan(
+      settings, isOffline: command.planning.isOffline, progress: session.progressLog)
+    let offer = await HostKeyPinning(fleet: deployer.fleet).fetchOffer(for: plan)
     guard consent.isInteractive, let pins = offer?.pins, let listing = offer?.listing else {
       return (plan, offer?.text)
     }
     Console.say(listing + "\n")
     guard Console.agrees("Pin them?") else { return (plan, offer?.text) }
     for pin in pins {
-      try await HostKeyPin(node: pin.node, fingerprint: pin.fingerprint).store(in: deployment)
+      try await HostKeyPin(node: pin.node, fingerprint: pin.fingerprint).store(in: deployer.fleet)
     }
-    return (try await deployment.plan(settings, isOffline: false, talk: session.rolloutTalk), nil)
+    return (try await deployer.plan(settings, isOffline: false, progress: session.progressLog), nil)
   }
 
   /// Executes a confirmed plan, and passes the result to the fleet's hook even if the rollout fails.
   private nonisolated(nonsending) func execute(
-    _ plan: DeploymentPlan, in deployment: FleetDeployment, hook: RolloutHook?
+    _ plan: DeploymentPlan, with deployer: Deployer, hook: RolloutHook?
   ) async throws -> Report {
     let start = HostClock.milliseconds
-    let log = session.talk(isTimed: true)
+    let log = session.makeProgressLog(isTimed: true)
     let outcome: Result<(report: Report, summary: String), CommandFailure>
     do {
-      outcome = .success(try await deployment.carryOut(plan, talk: log))
+      outcome = .success(try await deployer.execute(plan, progress: log))
     } catch {
       outcome = .failure(CommandFailure(error))
     }
     let seconds = (HostClock.milliseconds - start) / 1000
     if case .success(let rollout) = outcome, !rollout.report.hasErrors {
-      session.tell("\(deployment.fleet.name.value): \(rollout.summary) in \(seconds) s")
+      session.tell("\(deployer.fleet.name): \(rollout.summary) in \(seconds) s")
     }
     let findings = outcome.map(\.report)
     guard let hook else { return try findings.get() }
-    let hookInput = await deployment.result(of: plan, ending: findings, seconds: seconds)
-    var report = await hook.run(with: hookInput, talk: log)
+    let hookInput = await HookInput(fleet: deployer.fleet).makeDocument(
+      for: plan, outcome: findings, seconds: seconds)
+    var report = await hook.run(with: hookInput, progress: log)
     report.merge(try findings.get())
     return report
   }

@@ -1,0 +1,77 @@
+internal import FleetAccess
+internal import Bundles
+internal import Diagnostics
+internal import FleetModel
+internal import NodeConnections
+internal import RolloutPlanning
+
+/// What speaks against activating the NixOS systems of a plan.
+struct ActivationCheck {
+  let plan: DeploymentPlan
+  let suggestions: CommandSuggestions
+
+  var report: Report {
+    plan.orderedSteps.reduce(into: Report()) { report, step in
+      report.merge(findings(of: step))
+      report.merge(doubts(about: step.node))
+    }
+  }
+
+  private func findings(of step: DeploymentStep) -> Report {
+    let node = step.node
+    if step.changesSystem, let status = step.answer?.status, status.isOnTrial {
+      return node.finding(
+        RolloutRules.held, message: "has booted a system that is not confirmed",
+        help:
+          "wait until it has rebooted into the previous one in \(status.unconfirmed ?? 0) s, then run `\(suggestions.retry)`"
+      )
+    }
+    guard let system = step.systemPreview else { return Report() }
+    guard system.missingUnits.isEmpty else {
+      return node.finding(
+        ActivationRules.missingUnit, message: "would run a system without \(system.missingUnits.abridged())",
+        help: "correct `existing-unit`, or enable the service in the node's NixOS configuration")
+    }
+    guard !step.isTrialBoot else { return Report() }
+    guard system.inhibitors.isEmpty else {
+      return node.finding(
+        ActivationRules.inhibited, message: "cannot switch while it runs: \(system.inhibitors.abridged())",
+        help: "run `\(suggestions.removingOption("reboot").retry) --reboot needed`")
+    }
+    guard system.activation == nil else { return Report() }
+    var finding = Diagnostic(
+      ActivationRules.dryRun, "\(node.name) cannot tell what its new system restarts", at: nil,
+      help: "fix the cause; if a check asks for a reboot, use --reboot always", node: node.name.description)
+    finding.quotation = system.said.map(terminalSafe)
+    return Report(finding)
+  }
+
+  /// A check of an existing unit may be wrong, or made for the next system. Its node may then well be a working voter.
+  private func doubts(about node: FleetNode) -> Report {
+    guard let snapshot = plan.snapshot, let status = snapshot[node.name]?.status,
+      let service = status.services.first(where: { status.doubted.contains($0.unit) })
+    else { return Report() }
+    let message =
+      "runs \(service.unit), which fails its health check before the update: \(service.reason ?? "")"
+    for group in node.groups
+    where snapshot.serviceState(of: group, on: node) == .doubtful
+      && !plan.options.interruptibleGroups.contains(group.name.value)
+    {
+      // Voters that are down, and change, come first.
+      let others = plan.nodes.count { voter in
+        voter.name != node.name && group.voters.contains { $0.value == voter.name }
+          && (snapshot.serviceState(of: group, on: voter) != .down || plan.steps[voter.name] != nil)
+      }
+      guard others < group.majority else { continue }
+      return node.finding(
+        RolloutRules.majority, message: "\(message); group \(group.name.value) may not be able to spare it",
+        help:
+          "correct `health`, or run `\(suggestions.retry) --interrupt \(group.name.value)` to accept an interruption"
+      )
+    }
+    return node.finding(
+      RolloutRules.unhealthy, message: message,
+      help: "correct `health` of the service, unless it is meant for the new system",
+      severity: .warning)
+  }
+}

@@ -1,0 +1,113 @@
+internal import FleetAccess
+internal import Encodings
+internal import Bundles
+internal import Diagnostics
+internal import FleetModel
+internal import NodeConnections
+internal import NodeUnits
+
+/// Finds the data directories that services gain and lose. No node is queried while its directories stay the same.
+struct DataInspector: Sendable {
+  let fleet: ConnectedFleet
+  let steps: [Name: DeploymentStep]
+
+  /// Inspects the data directories of the nodes whose release changes.
+  ///
+  /// - Parameter searchesFleet: Whether to look on all nodes for the data of a directory that a service gains.
+  func findChanges(snapshot: FleetSnapshot, searchesFleet: Bool) async -> DataChanges {
+    let changingNodes = fleet.nodes.compactMap { steps[$0.name] }.filter { step in
+      step.answer != nil && (step.action == .install || step.rollbackTarget != nil)
+    }.map(\.node)
+    let changes = await inspectNodes(changingNodes, snapshot: snapshot, soughtPaths: [])
+    guard searchesFleet, !changes.gained.isEmpty else { return changes }
+    // The data may be on any node, and an earlier rollout may have stopped its service there.
+    let otherNodes = fleet.nodes.filter {
+      snapshot.answers[$0.name] == nil && $0.placeholderAddresses.isEmpty
+    }
+    var fullSnapshot = snapshot
+    fullSnapshot.merge(await FleetSnapshot(querying: otherNodes, shell: fleet.shell))
+    return await inspectNodes(
+      fleet.nodes, snapshot: fullSnapshot, soughtPaths: Set(changes.gained.map(\.path)))
+  }
+
+  /// Inspects the data directories of these nodes concurrently, and merges the results.
+  private func inspectNodes(_ nodes: [FleetNode], snapshot: FleetSnapshot, soughtPaths: Set<String>) async
+    -> DataChanges
+  {
+    var changes = DataChanges(snapshot: snapshot)
+    let found = await nodes.mapConcurrently { node in
+      do throws(ConnectionFailure) {
+        guard let answer = try snapshot.answers[node.name]?.get() else { return DataChanges() }
+        return try await inspectNode(node, answer: answer, step: steps[node.name], soughtPaths: soughtPaths)
+      } catch {
+        // No release has ever reached a node without a pinned key.
+        if case .noHostKey = error { return DataChanges() }
+        return DataChanges(unknown: [node.name: error.message])
+      }
+    }
+    for nodeChanges in nodes.compactMap({ found[$0.name] }) {
+      changes.gained += nodeChanges.gained
+      changes.left += nodeChanges.left
+      changes.unknown.merge(nodeChanges.unknown) { $1 }
+    }
+    return changes
+  }
+
+  /// Asks a node what is in the data directories that it gains or loses.
+  private func inspectNode(
+    _ node: FleetNode, answer: NodeAnswer, step: DeploymentStep?, soughtPaths: Set<String>
+  )
+    async throws(ConnectionFailure) -> DataChanges
+  {
+    var reportedPaths = answer.status == nil ? [] : answer.status?.directories
+    if reportedPaths == nil, let installer = try? node.loadInstaller() {
+      reportedPaths = try await fleet.shell.directories(asking: installer, on: node.host)
+    }
+    guard let reportedPaths else {
+      return DataChanges(unknown: [node.name: "does not name its data directories"])
+    }
+    let active = Set(reportedPaths.filter(DataPath.isForData))
+    let (gained, lost) = changedDirectories(of: node, active: active, in: step, soughtPaths: soughtPaths)
+    let (contents, outcome) = try await fleet.shell.contents(of: gained + lost, on: node.host)
+    guard let contents else {
+      return DataChanges(unknown: [node.name: "cannot read its data: \(outcome.message)"])
+    }
+    let all = zip(gained + lost, contents).map {
+      DataChanges.Directory(node: node.name, path: $0, content: $1, isInUse: active.contains($0))
+    }
+    return DataChanges(
+      gained: Array(all.prefix(gained.count)), left: all.suffix(lost.count).filter { !$0.content.isEmpty })
+  }
+
+  /// Returns the data directories that a step adds to those of the active release, and the ones that it
+  /// drops.
+  ///
+  /// - Parameter soughtPaths: Paths that count as lost if the profile lacks them, even if the active
+  /// release does too.
+  private func changedDirectories(
+    of node: FleetNode, active: Set<String>, in step: DeploymentStep?, soughtPaths: Set<String>
+  )
+    -> (gained: [String], lost: [String])
+  {
+    if let step, let target = step.rollbackTarget {
+      guard let kept = target.details?.directories ?? step.systemPreview?.directories else { return ([], []) }
+      return (
+        Set(kept.filter(DataPath.isForData)).subtracting(active).sorted(), active.subtracting(kept).sorted()
+      )
+    }
+    let declared = Set(node.profile.services.flatMap(\.dataDirectories))
+    guard declared != active || !soughtPaths.isSubset(of: declared) else { return ([], []) }
+    let written = NodeUnits.writtenDirectories(of: node.profile)
+    // Modules of NixOS have directories too, which only the next system knows.
+    let staying =
+      node.system.isWholeSystem
+      ? step?.systemPreview?.directories ?? active.subtracting(soughtPaths).sorted() : []
+    return (
+      step?.action == .install ? declared.intersection(written).subtracting(active).sorted() : [],
+      active.union(soughtPaths).subtracting(written).subtracting(staying).filter {
+        !node.profile.writes(around: $0)
+      }
+      .sorted()
+    )
+  }
+}

@@ -1,0 +1,146 @@
+public import FleetAccess
+internal import Bundles
+internal import Diagnostics
+public import FleetModel
+internal import NodeConnections
+internal import RolloutPlanning
+
+/// The operator's options for a rollout.
+public struct DeploymentOptions: Sendable {
+  /// The kind of job, named after what the nodes should have afterwards. Each has its own `PhaseSequence`.
+  public enum Goal: Hashable, Sendable {
+    /// The release that was built, and the secrets that exist now.
+    case release
+    /// The release that they have, and the secrets that exist now.
+    case secrets
+    /// A release that they had before, and the secrets that they have.
+    case rollback
+    /// The release that they have, on the newest packages.
+    case upgrade
+    /// The release that they have, with new processes of these services.
+    case restart(Set<Name>)
+  }
+
+  /// The release that a rollback returns to.
+  public enum RollbackDestination: Hashable, Sendable {
+    /// The release that the nodes of the last rollout ran before it.
+    case beforeLastRollout
+    /// The release before the newest one that runs.
+    case previous
+    case version(String)
+  }
+
+  /// The condition under which a node reboots.
+  public enum RebootPolicy: String, CaseIterable, Sendable {
+    case never, needed, always
+  }
+
+  public var goal: Goal = .release
+  public var rollbackDestination: RollbackDestination = .beforeLastRollout
+  /// Whether only the nodes of the last rollout change, to the same releases.
+  public var isResuming: Bool = false
+  /// The nodes that may change.
+  public var nodes: Set<Name> = []
+  /// The node that changes first.
+  public var canary: Name?
+  /// Groups that may lose their majority.
+  public var interruptibleGroups: Set<Name> = []
+  /// The interruptible groups whose voters all change in one step.
+  public var simultaneousGroups: Set<Name> = []
+  /// Nodes that are left out.
+  public var excludedNodes: Set<Name> = []
+  /// How many nodes of one service restart together; `nil` for a third.
+  public var atOnce: AtOnce?
+  /// The number of parallel jobs on the operator's machine. It does not affect the steps.
+  public var jobs: Int = 1
+  /// Creates the default options.
+  public var secrets: SecretOptions = .init()
+  /// The codes of waived rules: the installer's, and any of `toolRules`.
+  public var skippedRules: [String] = []
+  /// Entries of `keep` whose lines become the profile's.
+  public var overwrittenLinePrefixes: [String] = []
+  /// The way in which nodes that lack their data proceed.
+  private(set) var data: DataChoice?
+  /// The data directories whose files make way for a restore.
+  public var directoriesToSetAside: [String] = []
+  /// Whether nodes take a release although they have run a later one.
+  public var allowsDowngrade: Bool = false
+  /// Units that may fail under the new release.
+  public var allowedFailures: Set<String> = []
+  public var reboot: RebootPolicy = .never
+  /// Seconds after its switch in which a node must be ready and reached; `nil` for what its services may need.
+  public var confirmWithin: Int?
+
+  /// The code that waives `validate` for services that a node does not run yet.
+  public static let validationRule: String = StackRules.invalid.code.description
+  /// The code with which nodes switch without twins.
+  public static let trialInstanceRule: String = StackRules.failedTwin.code.description
+  /// The waivable rules that the tool checks, and that the installer does not know.
+  public static let toolRules: [String] = [validationRule, trialInstanceRule]
+
+  /// Makes the default choices.
+  public init() {}
+
+  /// Sets `data` from `--restore` or `--start-empty`, whichever was given.
+  public mutating func chooseData(by isGiven: (_ option: String) -> Bool) {
+    data = DataChoice.allCases.first { isGiven($0.rawValue) }
+  }
+
+  /// Returns the seconds in which a node must be ready and reachable after its switch.
+  func confirmationTimeout(for node: FleetNode) -> Int {
+    confirmWithin ?? min(max(120, node.startSeconds + 30), 86_400)
+  }
+
+  /// Returns the values of `--overwrite-kept` that apply to this node's files.
+  func overwrittenLines(of node: FleetNode) -> [String] {
+    overwrittenLinePrefixes.filter { prefix in
+      node.profile.services.flatMap(\.files).contains { $0.keep.map(\.value).contains(prefix) }
+    }
+  }
+
+  /// Returns the arguments that pass the operator's waivers and data options to the installer.
+  func installerArguments(for step: DeploymentStep) -> [String] {
+    let sequence = allowsDowngrade && step.action == .install ? step.targetRelease?.sequence : nil
+    let lines = step.action == .install ? overwrittenLines(of: step.node) : []
+    let dataOptions =
+      step.copiedData.map { "--adopt=" + $0 } + (data.map { ["--" + $0.rawValue] } ?? [])
+    let setAside = directoriesToSetAside.map { "--set-aside=" + $0 }
+    return (step.action == .install ? dataOptions + setAside : [])
+      + skippedRules.filter { !Self.toolRules.contains($0) }.flatMap { ["--skip", $0] }
+      + lines.map { "--overwrite-kept=" + $0 }
+      + (sequence.map { ["--allow-downgrade", "\($0)"] } ?? [])
+  }
+
+  /// Returns the options that decide the order of the nodes.
+  func orderingOptions(groupSizes sizes: [Name: Int]) -> RolloutPlan.Choices {
+    var order = RolloutPlan.Choices()
+    order.canary = canary
+    order.interrupted = interruptibleGroups
+    order.atOnce = atOnce
+    order.sizes = sizes
+    order.together = simultaneousGroups
+    order.without = excludedNodes
+    return order
+  }
+
+  /// Whether the nodes get the current secrets.
+  var sendsSecrets: Bool { goal == .release || goal == .secrets }
+
+  /// Returns notes on the surprising effects of selecting only some nodes.
+  public func notes(for fleet: ConnectedFleet) -> [String] {
+    var notes: [String] = []
+    if let canary, !nodes.contains(canary) {
+      notes.append("--canary \(canary) has no effect, as that node is not among the chosen ones")
+    }
+    for secret in secrets.restored.sorted() where fleet.model.secrets[secret]?.scope.value == .fleet {
+      let others = fleet.nodes.filter { node in
+        !nodes.contains(node.name) && node.secrets.files.contains { $0.declaration?.name == secret }
+      }.map(\.name)
+      guard !others.isEmpty else { continue }
+      notes.append(
+        "\(secret) is shared, and keeps today's value on \(others.abridged); restore it there too before the next deploy"
+      )
+    }
+    return notes
+  }
+}

@@ -1,0 +1,64 @@
+public import FleetAccess
+internal import Diagnostics
+internal import FleetModel
+internal import Host
+internal import NodeConnections
+internal import SecretStore
+
+/// Fetches the host keys of nodes, and pins them in the secret store.
+public struct HostKeyPinning: Sendable {
+  private let fleet: ConnectedFleet
+
+  public init(fleet: ConnectedFleet) {
+    self.fleet = fleet
+  }
+
+  /// Fetches the keys of the plan's unpinned nodes, for the operator to accept. Returns `nil` if there are
+  /// none.
+  public func fetchOffer(for plan: DeploymentPlan) async -> PinOffer? {
+    let unpinnedNodes = fleet.nodes.filter { plan.snapshot?.answers[$0.name] == .failure(.noHostKey) }
+    let found = await unpinnedNodes.mapConcurrently { try? await fleet.shell.offeredKey(of: $0.host) }
+    let offers = found.compactMapValues { $0 }.sorted { $0.key < $1.key }
+    guard !offers.isEmpty else { return nil }
+    let trusted = offers.filter(\.value.isTrusted).map(\.key)
+    let contradicted = offers.filter(\.value.isContradicted).map(\.key)
+    var lines = ["", "These host keys are not pinned."]
+    if !trusted.isEmpty {
+      lines.append("Your own known_hosts already has the same key for \(trusted.listed).")
+    }
+    if !contradicted.isEmpty {
+      lines.append("Warning: your own known_hosts has a different key for \(contradicted.listed).")
+    }
+    let areAllTrusted = trusted.count == offers.count
+    let comparison = "Compare \(trusted.isEmpty ? "them" : "the others") with the machines' consoles"
+    let listing =
+      lines + offers.map { "  \($0.key)  \($0.value.shown.fingerprint)" }
+      + (areAllTrusted ? [] : ["\(comparison)."])
+    lines.append(areAllTrusted ? "To pin them, run:" : "\(comparison), then run:")
+    let pins = offers.map { "\($0.key)=\($0.value.shown.fingerprint)" }
+    lines.append(([fleet.suggestions.retry] + pins).joined(separator: " \\\n  --pin "))
+    return PinOffer(
+      pins: offers.map { ($0.key.description, $0.value.shown.fingerprint) },
+      text: lines.joined(separator: "\n"),
+      listing: contradicted.isEmpty ? listing.dropFirst().joined(separator: "\n") : nil)
+  }
+
+  /// Pins the host key of a node. Throws unless the key has this fingerprint.
+  public func pin(_ node: FleetNode, fingerprint: String) async throws {
+    let key: HostKey
+    do throws(ConnectionFailure) {
+      key = try await fleet.shell.hostKey(of: node.host, preferring: fingerprint)
+    } catch {
+      throw CommandFailure(
+        status: .environment, message: "cannot check the host key: \(node.name) \(error.message)",
+        help: "check that `\(node.host.login)` reaches it")
+    }
+    guard key.fingerprint == fingerprint else {
+      throw CommandFailure(
+        status: .findings, message: "\(node.name) has the host key \(key.fingerprint), not \(fingerprint)",
+        help: "compare the fingerprint with the machine's console before you pin it")
+    }
+    try HostKeyPins.write(key.text, of: node.pins, in: fleet.secrets)
+    try fleet.shell.readPins()
+  }
+}

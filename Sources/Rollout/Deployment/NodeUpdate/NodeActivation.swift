@@ -1,0 +1,78 @@
+internal import FleetAccess
+internal import Diagnostics
+internal import FleetModel
+internal import NodeConnections
+
+/// Follows the activation of a release on a node, and continues one that starts its units in several stages.
+struct NodeActivation: NodeOperation {
+  let update: NodeUpdate
+
+  /// Waits for the end of the switch. Returns its state and the seconds that it spent waiting for services to start, or
+  /// `nil` if the node stays silent or the switch never ends.
+  func awaitEnd() async -> (state: SwitchState, startupSeconds: Int)? {
+    // A switch that fails activates the previous release as well.
+    let deadline = Deadline(seconds: 2 * node.activationSeconds)
+    // The countdown starts only when the installer has stopped the services, and waited for them.
+    let silenceTimeout = node.stopSeconds + update.confirmationWindow + update.rollbackTimeout
+    var startupClock: Stopwatch?
+    while deadline.seconds > 0 {
+      let state = await Deadline(seconds: silenceTimeout).poll { try? await shell.switchState(on: node.host) }
+      guard let state else { break }
+      guard state.isRunning else { return (state, startupClock?.seconds ?? 0) }
+      if state.failedAt != nil {
+        progress.updateWait(on: node.name, reason: ProgressLog.rollbackReason)
+      } else if let reason = state.reason {
+        startupClock = state.isStopping ? nil : startupClock ?? Stopwatch()
+        showWait(reason)
+      }
+    }
+    return nil
+  }
+
+  /// Runs each task once the units that it needs are ready, and then starts the remaining units. Returns the first failure.
+  func startUnits(runningBetween tasks: [PlannedTask]) async -> ReleaseFailure? {
+    var pendingTasks = tasks[...]
+    while let units = pendingTasks.first?.units {
+      let stage = pendingTasks.prefix { $0.units == units }
+      pendingTasks.removeFirst(stage.count)
+      guard await waitUntilReady(units) else {
+        return ReleaseFailure("\(units.abridged()) did not become ready")
+      }
+      if let failure = await runTasks(stage) { return failure }
+      if let failure = await continueSwitch(limitedTo: pendingTasks.first?.units ?? []) { return failure }
+    }
+    return nil
+  }
+
+  /// Waits until the units are ready, which may depend on other nodes. Returns `false` after a timeout.
+  private func waitUntilReady(_ units: [String]) async -> Bool {
+    await Deadline(seconds: context.options.confirmationTimeout(for: node)).poll(isEager: true) {
+      () -> Bool? in
+      let status = try? await shell.ask(node.host, node.shortQuery).status
+      return status?.broken.contains(where: units.contains) == false ? true : nil
+    } ?? false
+  }
+
+  /// Runs tasks one after the other, and returns the first failure.
+  private func runTasks(_ tasks: ArraySlice<PlannedTask>) async -> ReleaseFailure? {
+    for planned in tasks {
+      let report = await context.runTask(
+        planned, release: planned.usesStagedRelease ? step.targetDigest : nil)
+      guard let error = report.errors.diagnostics.first else { continue }
+      if planned.restore != nil { progress.log(error.message) }
+      return ReleaseFailure("task \(planned.task.name) has failed")
+    }
+    return nil
+  }
+
+  /// Has the installer start these units, or all remaining ones if there are none. Returns `nil` if that succeeds.
+  private func continueSwitch(limitedTo units: [String]) async -> ReleaseFailure? {
+    let command = NodeCommand.begin(installer: ["recover"] + units.flatMap { ["--only", $0] })
+    guard (try? await shell.run(command, on: node.host))?.isDone == true, let state = await awaitEnd()?.state
+    else {
+      return ReleaseFailure("its other services could not be started")
+    }
+    guard let outcome = state.outcome, !outcome.isSwitched else { return nil }
+    return ReleaseFailure(outcome, failedSwitch: state)
+  }
+}

@@ -1,0 +1,54 @@
+internal import FleetAccess
+internal import Diagnostics
+internal import FleetModel
+internal import RolloutPlanning
+
+/// The step of one node in a running rollout, with its timeouts and all that its operations share.
+final class NodeUpdate: Sendable {
+  let step: DeploymentStep
+  let context: ExecutionContext
+  let updater: any NodeUpdater
+  let unitWatch: UnitWatch
+  let secretDelivery: SecretDelivery
+  /// The tasks that run during the switch, between the start of some units and that of the others.
+  let switchTasks: [PlannedTask]
+
+  /// The seconds for a server's firmware and boot.
+  static let bootTimeout: Int = 900
+  /// The seconds reserved for each of the last two things in the countdown: staying ready, and the confirmation.
+  static let marginSeconds: Int = 5
+  private static let maxConfirmationWindow: Int = 86_400
+
+  init(step: DeploymentStep, wave: RolloutPlan.Wave, plan: DeploymentPlan, context: ExecutionContext) {
+    self.step = step
+    self.context = context
+    unitWatch = UnitWatch(step, context: context)
+    secretDelivery = SecretDelivery(step)
+    switchTasks = plan.tasks.filter { $0.units != nil && $0.node.name == step.node.name }
+    let hasGrowingGroup = step.node.groups.contains { group in
+      (plan.ordering.sizes[group.name.value] ?? .max) < group.voters.count
+    }
+    let request = UpdateRequest(
+      step: step, secrets: secretDelivery.archive,
+      isWithoutMajority: wave.kind == .repair || !wave.interrupts.isEmpty || hasGrowingGroup,
+      context: context,
+      firstUnits: switchTasks.first?.units ?? [], moving: plan.moves.unitOrder(on: step.node.name))
+    updater = step.node.driver.makeUpdater(for: request)
+  }
+
+  /// The seconds for which the services that restart must stay ready.
+  var steadySeconds: Int { step.node.steadySeconds(of: step.affectedServices) }
+
+  /// The seconds in which the release must be confirmed. A long steady time does not shorten the time to become ready.
+  var confirmationWindow: Int {
+    let taskSeconds = switchTasks.reduce(0) { $0 + $1.task.declared.timeout.milliseconds / 1000 }
+    let startSeconds = context.options.confirmationTimeout(for: step.node) * (switchTasks.isEmpty ? 1 : 2)
+    return min(
+      startSeconds + taskSeconds + max(0, steadySeconds - Self.marginSeconds), Self.maxConfirmationWindow)
+  }
+
+  /// The seconds after which an unconfirmed node has rolled back. A whole system may need a reboot for that.
+  var rollbackTimeout: Int {
+    confirmationWindow + 60 + step.node.stopSeconds + (step.node.system.isWholeSystem ? Self.bootTimeout : 0)
+  }
+}

@@ -1,0 +1,139 @@
+internal import FleetAccess
+internal import Bundles
+internal import Diagnostics
+internal import Encodings
+internal import FleetModel
+internal import Host
+internal import NodeConnections
+internal import RolloutPlanning
+
+/// Rolls a node back after a failed switch. It always queries what the node runs, and never assumes it.
+struct SwitchRecovery: NodeOperation {
+  let update: NodeUpdate
+
+  private struct Diagnosis {
+    var reason: String
+    var failedUnits: [String]
+    var sandboxSuspect: SandboxSuspect?
+  }
+
+  var lostNodeError: Report {
+    node.finding(
+      RolloutRules.lost, message: "does not answer after the switch",
+      help: "check its network, then run `\(suggestions.command(.status))`; the node rolls back automatically"
+    )
+  }
+
+  /// Logs the journals of the failed units, rolls the node back, and returns an error that says what it runs then.
+  func rollBack(after failure: ReleaseFailure) async -> Report {
+    guard let failedState = await awaitIdleNode() else { return lostNodeError }
+    var diagnosis = await diagnose(failure, status: failedState.status)
+    if failedState.status?.unconfirmed != nil {
+      log("rolls back")
+      progress.updateWait(on: node.name, reason: ProgressLog.rollbackReason)
+      _ = try? await update.updater.beginRollback()
+    }
+    guard let answer = await awaitRollback(updating: &diagnosis) else { return lostNodeError }
+    if !step.isTrialBoot, let bootID = step.answer?.bootID, bootID != answer.bootID {
+      diagnosis.reason += ", and it has rebooted"
+    }
+
+    var state = answer.status?.release.map { "release \($0.version) is active" } ?? "no release is active"
+    guard answer.status?.isInterrupted != true, answer.status?.unconfirmed == nil else {
+      return node.finding(
+        RolloutRules.lost, message: "could not roll back: \(diagnosis.reason); \(state)",
+        help: node.system.failedRollbackHelp(suggestions: suggestions))
+    }
+    let unreadyUnits = await awaitPreviousServices(after: answer)
+    if !unreadyUnits.isEmpty { state += ", but not ready: \(unreadyUnits.abridged())" }
+    await update.unitWatch.restartFailedUnits()
+    return node.finding(
+      RolloutRules.failed, message: "failed: \(diagnosis.reason); \(state)",
+      help: help(for: diagnosis, outcome: failure.outcome))
+  }
+
+  /// Finds the cause of a failure and the units that have failed, and logs their journals.
+  private func diagnose(_ failure: ReleaseFailure, status: NodeStatus?) async -> Diagnosis {
+    var reason = failure.reason
+    var units = failure.outcome?.units ?? []
+    if let state = failure.failedSwitch {
+      // The journal may have dropped the installer's lines.
+      if state.failedAt == nil, let message = status?.lastRun?.message { reason = message }
+      if units.isEmpty, let unit = status?.lastRun?.unit { units = [unit] }
+      if units.isEmpty {
+        for line in state.lines.suffix(10) { log("| \(line)") }
+      }
+    }
+    units += (status?.broken ?? []).filter { !units.contains($0) }
+    let suspect = await NodeHealth(update: update).logJournals(
+      of: units, until: failure.failedSwitch?.failedAt)
+    return Diagnosis(reason: reason, failedUnits: units, sandboxSuspect: suspect)
+  }
+
+  /// Waits for the end of the rollback, and returns the node's state, or `nil` if it does not answer.
+  ///
+  /// A database keeps the password that a task has given it, so such tasks run again with the previous secrets.
+  private func awaitRollback(updating diagnosis: inout Diagnosis) async -> NodeAnswer? {
+    guard let answer = await awaitIdleNode() else { return nil }
+    let tasks = update.switchTasks.filter(\.passesSecrets)
+    guard !tasks.isEmpty, let active = answer.status?.release, active.id == step.currentRelease?.id else {
+      return answer
+    }
+    if let failure = await NodeActivation(update: update).startUnits(runningBetween: tasks) {
+      diagnosis.reason += "; with the former secrets, \(failure.reason)"
+    }
+    return await awaitIdleNode()
+  }
+
+  /// Waits for the services of the previous release, which a rollback only starts. Returns the units that were ready
+  /// before the step, and still are not.
+  private func awaitPreviousServices(after answer: NodeAnswer) async -> [String] {
+    guard step.sendsSecrets || step.rollbackTarget != nil, var status = answer.status,
+      status.release?.id == step.currentRelease?.id
+    else { return [] }
+    let expectedUnits = (step.answer?.status?.services ?? []).filter(\.isReady).map(\.unit)
+    let startingUnit = { (status: NodeStatus) -> String? in
+      status.broken.first { expectedUnits.contains($0) && !status.idle.contains($0) }
+    }
+    let deadline = Deadline(seconds: context.options.confirmationTimeout(for: node))
+    _ = await deadline.poll(isEager: true) { () -> Bool? in
+      guard let unit = startingUnit(status), !HostInterruption.isWanted else { return true }
+      progress.updateWait(on: node.name, reason: "\(unit) to be ready again")
+      status = (try? await shell.ask(node.host, node.fullQuery).status) ?? status
+      return startingUnit(status) == nil ? true : nil
+    }
+    return status.broken.filter(expectedUnits.contains)
+  }
+
+  /// Returns the node's state once nothing is changing on it, or `nil` after a timeout.
+  private func awaitIdleNode() async -> NodeAnswer? {
+    await Deadline(seconds: update.rollbackTimeout).poll {
+      (try? await shell.ask(node.host, node.fullQuery)).flatMap { $0.isBusy ? nil : $0 }
+    }
+  }
+
+  /// Returns the help for a failed release: the likeliest fix, followed by the alternatives.
+  private func help(for diagnosis: Diagnosis, outcome: NodeShell.Outcome?) -> String {
+    // The next attempt is another release, which should get its trial instance.
+    let retry =
+      "then run `\(suggestions.removingOption("skip", values: [DeploymentOptions.trialInstanceRule]).retryAfterEdit)`"
+    var help =
+      diagnosis.sandboxSuspect.map { "\($0.cause); \($0.remedy), \(retry)" }
+      ?? outcome?.refusals.first?.help(suggestions) ?? "\(advice(for: diagnosis.failedUnits)), \(retry)"
+    if let outcome, outcome.isAboutOtherUnits, node.services(withUnits: outcome.units).isEmpty {
+      let arguments = outcome.units.map { " --allow-failed " + shellWord($0) }.joined()
+      help += "; or accept the failure with `\(suggestions.retry)\(arguments)`"
+    }
+    if context.options.goal == .release, !step.isFirstRelease, context.firstUpdatedNode != node.name {
+      help += "; or roll back the other nodes with `\(suggestions.command(.rollback, "--last", "--yes"))`"
+    }
+    return help + update.secretDelivery.recoveryHelp(suggestions: suggestions)
+  }
+
+  /// Returns the first thing to try for these failed units.
+  private func advice(for units: [String]) -> String {
+    step.rollbackTarget != nil && units.contains(where: node.profile.existingUnits.contains)
+      ? "restore the service's earlier `health` if that has changed, or fix the cause"
+      : step.socketAdvice(for: node.services(withUnits: units)) ?? "fix the cause"
+  }
+}

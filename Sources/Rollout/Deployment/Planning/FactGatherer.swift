@@ -1,0 +1,215 @@
+internal import FleetAccess
+internal import Bundles
+internal import Diagnostics
+internal import FleetModel
+internal import NodeConnections
+internal import RolloutPlanning
+internal import SecretStore
+
+/// The first stage of planning: reads the records and the secret store, and queries the nodes and Nix.
+///
+/// It works in three rounds, so that `Deployer.plan` can skip the second for a plan that is refused anyway.
+struct FactGatherer {
+  private(set) var facts: PlanFacts
+  private let flake: FleetFlake
+  private let progress: ProgressLog
+
+  /// The seconds to wait for switches that a killed run has left running.
+  private static let settlingTimeout: Int = 300
+
+  private var fleet: ConnectedFleet { facts.fleet }
+  private var options: DeploymentOptions { facts.options }
+  private var inspector: ReleaseInspector {
+    .init(fleet: fleet, flake: flake, options: options, progress: progress)
+  }
+
+  /// Reads the checkout and its records, and selects the nodes.
+  init(deployer: Deployer, options: DeploymentOptions, progress: ProgressLog) throws {
+    let fleet = deployer.fleet
+    var options = options
+    // Profiles with errors may not say which nodes share a service.
+    if fleet.profileErrors.errors.hasErrors { options.atOnce = .nodes(1) }
+    // The hosts of a lab have the clock of the operator's machine.
+    if fleet.secrets.isOfLab { options.skippedRules.append(NodeRule.clockSource.rawValue) }
+    let checkout = Checkout(
+      directory: fleet.profileDirectory, flake: fleet.ownFlakeDirectory, release: fleet.model.release.commit)
+    let previous = try PreviousRollout(
+      readingFrom: fleet.recordDirectory, isResuming: options.isResuming, suggestions: fleet.suggestions)
+    if options.isResuming { options.nodes = options.nodes.filter { previous.record?[$0] != nil } }
+    facts = PlanFacts(
+      fleet: fleet, options: options, checkout: checkout, runName: deployer.runName.text,
+      previousRollout: previous,
+      removals: RemovalRecord(readingFrom: fleet),
+      nodes: fleet.nodes.filter { options.nodes.contains($0.name) || !$0.groups.isEmpty })
+    flake = deployer.flake
+    self.progress = progress
+  }
+
+  // MARK: Rounds
+
+  /// Runs the first round, which finds out what the nodes run and what they should get. It builds and copies nothing.
+  mutating func gatherNodeState(isOffline: Bool) async throws {
+    // No node is contacted while addresses are still those of an example.
+    if !isOffline, !NodeCheck.placeholderFindings(of: facts.nodes).hasErrors { try await takeSnapshot() }
+    facts.trustFindings = try await loadSecrets()
+    guard facts.isTrusted else { return }
+    if let snapshot = facts.snapshot {
+      if options.sendsSecrets { try findReplacedKeysAndSecrets(in: snapshot) }
+      await findTargetReleases(for: snapshot)
+    }
+    if options.isResuming { try requireSameBuild() }
+    guard facts.snapshot != nil else { return }
+    facts.bundlePreviews = await inspector.previewBundles(for: Planner(facts).steps)
+    await queryNodesAffectedByMoves()
+  }
+
+  /// Runs the second round, which builds NixOS systems, copies them to the nodes, and dry-runs their activation.
+  mutating func gatherSystemPreviews() async {
+    let result = await inspector.previewSystems(for: Planner(facts).steps)
+    facts.systemPreviews = result.previews
+    facts.systemBuildFindings = result.findings
+    await queryNodesAffectedByMoves()
+  }
+
+  /// Runs the last round, which inspects the data directories and collects the warnings of Nix.
+  mutating func gatherDataChanges() async {
+    if facts.isTrusted, let snapshot = facts.extendedSnapshot {
+      let inspector = DataInspector(fleet: fleet, steps: Planner(facts).steps)
+      facts.data = await inspector.findChanges(snapshot: snapshot, searchesFleet: options.goal == .release)
+    } else {
+      facts.data = DataChanges()
+    }
+    facts.nixWarnings = await flake.report
+  }
+
+  // MARK: Nodes
+
+  /// Queries the nodes' state, and discards the record of the last rollout if their history is newer.
+  private mutating func takeSnapshot() async throws {
+    var snapshot = await queryUntilSettled(nodesToQuery)
+    await queryWithSpareInstaller(failingIn: .installer, updating: &snapshot)
+    if options.goal == .release, options.skippedRules.contains(NodeRule.edit.rawValue) {
+      await queryWithSpareInstaller(failingIn: .release, updating: &snapshot)
+    }
+    facts.snapshot = snapshot
+    facts.extendedSnapshot = snapshot
+    let checkout = facts.checkout
+    try facts.previousRollout.discardIfOutdated(snapshot: snapshot, checkout: checkout)
+  }
+
+  private var nodesToQuery: [FleetNode] {
+    guard options.goal == .rollback, options.rollbackDestination == .beforeLastRollout,
+      !NodeCheck.placeholderFindings(of: fleet.nodes).hasErrors
+    else { return facts.nodes }
+    // Any node may be the only one that knows the last rollout.
+    return fleet.nodes.filter { !options.excludedNodes.contains($0.name) || !$0.groups.isEmpty }
+  }
+
+  /// Queries the nodes, and waits for the switches that a killed run of this operator has left running.
+  private func queryUntilSettled(_ nodes: [FleetNode]) async -> FleetSnapshot {
+    var snapshot = FleetSnapshot()
+    var pendingNodes = nodes
+    _ = await Deadline(seconds: Self.settlingTimeout).poll(isEager: true) { () -> Bool? in
+      snapshot.merge(await FleetSnapshot(querying: pendingNodes, shell: fleet.shell, progress: progress))
+      pendingNodes = pendingNodes.filter { node in
+        snapshot[node.name]?.isBusy == true && snapshot[node.name]?.status?.lease?.run == facts.runName
+      }
+      return pendingNodes.isEmpty ? true : nil
+    }
+    return snapshot
+  }
+
+  /// Queries the nodes that could not read their state again, with the installer that the rollout would bring.
+  ///
+  /// A damaged release then counts as absent, and its units as those of a host that was set up by hand.
+  private mutating func queryWithSpareInstaller(
+    failingIn part: NodeFault.Part, updating snapshot: inout FleetSnapshot
+  ) async {
+    let indices = facts.nodes.indices.filter { snapshot.stateError(of: facts.nodes[$0].name)?.part == part }
+    let prerequisites = NodePrerequisites.load(for: indices.map { facts.nodes[$0] }, store: fleet.secrets)
+    for index in indices {
+      // Without an installer, the first answer stands.
+      let installer = try? prerequisites[facts.nodes[index].name]?.get().installer
+      facts.nodes[index].spareInstaller = installer ?? []
+      facts.nodes[index].isDamaged = part == .release
+    }
+    snapshot.merge(await FleetSnapshot(querying: indices.map { facts.nodes[$0] }, shell: fleet.shell))
+  }
+
+  /// Adds the unselected nodes that a moving service or a new address concerns to the extended snapshot.
+  private mutating func queryNodesAffectedByMoves() async {
+    let unqueriedNodes = fleet.nodes.filter { node in
+      facts.extendedSnapshot?.answers[node.name] == nil && !options.excludedNodes.contains(node.name)
+        && node.placeholderAddresses.isEmpty
+    }
+    guard !unqueriedNodes.isEmpty else { return }
+    let moves = Planner(facts).moves()
+    let affectedNodes = unqueriedNodes.filter { moves.concerns($0.name) }
+    let snapshot = await FleetSnapshot(querying: affectedNodes, shell: fleet.shell, progress: progress)
+    facts.extendedSnapshot?.merge(snapshot)
+  }
+
+  // MARK: Secrets
+
+  /// Loads the nodes' secrets from the store. Returns errors if this checkout may not change the nodes in any way.
+  private mutating func loadSecrets() async throws -> Report {
+    // Without a snapshot there is nothing to compare, so nothing is decrypted.
+    var store = facts.nodes.readContents(of: fleet.secrets, decrypts: facts.snapshot != nil)
+    // One damaged secret must not block a rollback.
+    if let error = facts.nodes.loadSecrets(from: store), options.sendsSecrets { throw error }
+    guard let snapshot = facts.snapshot else { return Report() }
+
+    var keys = try CheckoutKeys(fleet.secrets)
+    keys.isDowngrade = options.allowsDowngrade
+    var report = keys.findings(facts.nodes, snapshot: snapshot, suggestions: fleet.suggestions)
+    if options.sendsSecrets, !options.allowsDowngrade {
+      report.merge(UncommittedFiles(of: fleet.secrets).report)
+    }
+    guard !report.hasErrors, !options.secrets.restored.isEmpty else { return report }
+
+    let values = NodeValues(facts.selectedNodes, snapshot: snapshot, of: fleet)
+    guard !values.report.hasErrors else { return values.report }
+    for name in options.secrets.restored.sorted() {
+      store.restore(try await values.replaced(name, store: store))
+    }
+    if let error = facts.nodes.loadSecrets(from: store) { throw error }
+    return report
+  }
+
+  /// Finds the replaced keys and the removed secrets that the selected nodes still have.
+  private mutating func findReplacedKeysAndSecrets(in snapshot: FleetSnapshot) throws {
+    let handover = try KeyHandover(of: facts.selectedNodes, snapshot: snapshot, fleet: fleet)
+    facts.keyHandover = handover
+    facts.removedSecrets = RemovedSecrets.find(
+      on: facts.selectedNodes, snapshot: snapshot, store: fleet.secrets)
+    handover.apply(to: &facts.nodes, onlyTrust: options.secrets.isOnlyTrust)
+  }
+
+  // MARK: Releases
+
+  /// Finds the releases that are not in the output directory: NixOS systems, and the targets of a rollback.
+  private mutating func findTargetReleases(for snapshot: FleetSnapshot) async {
+    switch options.goal {
+    case .release:
+      facts.releaseFindings = await inspector.evaluateSystems(of: &facts.nodes, snapshot: snapshot)
+    case .rollback:
+      let resolver = RollbackResolver(fleet: fleet, snapshot: snapshot)
+      let result = await resolver.resolveTargets(
+        options: options, previousRollout: facts.previousRollout.record)
+      facts.rollbackTargets = result.targets
+      facts.releaseFindings = result.findings
+    case .secrets, .upgrade, .restart: break
+    }
+  }
+
+  /// Throws if a node's release differs from the one in the rollout that is being resumed.
+  private func requireSameBuild() throws {
+    for node in facts.selectedNodes {
+      guard let release = node.release, release.digest != facts.previousRollout.record?[node.name]?.digest
+      else { continue }
+      throw CommandFailure(
+        status: .findings, message: "\(node.name) was built again since that rollout",
+        help: "run `\(fleet.suggestions.command(.deploy, "--yes"))` to roll out the new build")
+    }
+  }
+}

@@ -1,0 +1,115 @@
+internal import FleetAccess
+internal import Diagnostics
+internal import Encodings
+internal import FleetModel
+internal import Host
+internal import NodeConnections
+
+/// The record of this checkout's last rollout of a release, in `out/.deploy/FLEET/last.json`. The nodes
+/// know best what they run. The record only says what was decided, so that the rollout can be resumed or
+/// rolled back.
+struct RunRecord: Sendable {
+  /// A node that the rollout changes.
+  struct Node: Sendable {
+    let name: String
+    /// The release it gets, as a digest or a store path.
+    let digest: String
+    /// The release it had; `nil` for none.
+    let previousDigest: String?
+  }
+
+  private var byName: [String: Node] = [:]
+  /// Its name in the nodes' history; `nil` in records of earlier versions.
+  var rollout: String?
+  /// Whether all nodes have changed, and the tasks after them have run.
+  var isComplete: Bool = false
+  /// Whether a rollback of it has begun.
+  var isRolledBack: Bool = false
+  /// Whether the stored record had entries that could not be read, and that are left out.
+  private(set) var hasDamagedEntries: Bool = false
+
+  var nodes: [Node] { byName.values.sorted { $0.name < $1.name } }
+  subscript(node: Name) -> Node? { byName[node.description] }
+
+  /// Creates the record of a plan. Nodes that got the same build from the previous rollout stay part of it,
+  /// so a canary is rolled back with the rest.
+  init(_ plan: DeploymentPlan, of nodes: [FleetNode]) {
+    for node in nodes {
+      if let entry = plan.previousRollout?[node.name], entry.digest == node.release?.digest {
+        byName[entry.name] = entry
+      }
+      if let step = plan.steps[node.name], step.action == .install,
+        step.currentRelease?.digest != step.targetDigest || step.changesRelease
+      {
+        byName[node.name.description] = Node(
+          name: node.name.description, digest: step.targetDigest, previousDigest: step.currentRelease?.digest)
+      }
+    }
+    if let previous = plan.previousRollout, !previous.byName.isEmpty,
+      previous.nodes.allSatisfy({ byName[$0.name]?.digest == $0.digest })
+    {
+      // A NixOS system that comes again under another version begins a new one.
+      let isRenamed = plan.steps.values.contains {
+        $0.changesRelease && $0.currentRelease?.digest == $0.targetDigest
+      }
+      rollout = isRenamed ? nil : previous.rollout
+    }
+  }
+
+  /// Returns a deployment or rollback by another checkout that has made this record outdated.
+  func laterChange(in snapshot: FleetSnapshot, checkout: Checkout) -> NodeChange? {
+    snapshot.answers.keys.sorted().lazy.compactMap { name -> NodeChange? in
+      guard let entry = self[name], let changes = snapshot[name]?.history.changes,
+        let last = changes.last(where: \.changesRelease),
+        !checkout.hasMade(last),
+        last.run.rollout != rollout
+      else { return nil }
+      // A rollout that did not get its leases is in no history: what it found on the node came before it.
+      let isBefore =
+        !isComplete && !changes.contains { $0.run.rollout == rollout }
+        && last.to.digest == entry.previousDigest
+      return isBefore ? nil : last
+    }.first
+  }
+
+  private static let format: Int = 1
+
+  static let fileName: String = "last.json"
+
+  /// Reads the record in a directory. Returns `nil` only if there is none.
+  static func read(in directory: String) throws(StoredRecord.ReadError) -> RunRecord? {
+    try StoredRecord(path: "\(directory)/\(fileName)").readJSON(
+      versionKey: "version", supportedVersion: format, decodingWith: RunRecord.init(json:))
+  }
+
+  private init?(json value: JSONValue) {
+    guard let nodes = value["nodes"]?.elements else { return nil }
+    for node in nodes {
+      guard let name = node["node"]?.text, let digest = node["release"]?.text else {
+        hasDamagedEntries = true
+        continue
+      }
+      byName[name] = Node(name: name, digest: digest, previousDigest: node["former"]?.text)
+    }
+    rollout = value["rollout"]?.text
+    isComplete = value["complete"] != .bool(false)
+    isRolledBack = value["takenBack"] == .bool(true)
+  }
+
+  /// Writes the record atomically.
+  func write(to directory: String) throws {
+    let value = JSONValue.object([
+      "version": .integer(Self.format), "complete": .bool(isComplete),
+      "takenBack": isRolledBack ? .bool(true) : nil,
+      "rollout": rollout.map { .string($0) },
+      "nodes": .array(
+        nodes.map { node in
+          .object([
+            "node": .string(node.name), "release": .string(node.digest),
+            "former": node.previousDigest.map { .string($0) },
+          ])
+        }),
+    ])
+    try HostFolder(directory).replace(Self.fileName, with: value.pretty, mode: 0o644)
+  }
+}

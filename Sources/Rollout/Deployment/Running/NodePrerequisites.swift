@@ -1,0 +1,91 @@
+internal import FleetAccess
+internal import Diagnostics
+internal import Digests
+internal import FleetModel
+internal import Host
+internal import NodeConnections
+internal import Pipeline
+internal import RolloutPlanning
+internal import SecretStore
+
+/// The files that a machine needs before it can take part in a rollout: the installer, release keys, and
+/// its name.
+struct NodePrerequisites: Sendable {
+  struct File {
+    let path: String
+    let bytes: [UInt8]
+  }
+
+  /// The version of the installer that comes with the tool.
+  static let installerVersion: DottedVersion = .init(ToolVersion.number)
+
+  let installer: [UInt8]
+  private let installerDigest: String
+  private(set) var releaseKeys: [File] = []
+  /// Identifiers of the release keys that `secrets rekey` has replaced.
+  let previousKeyIDs: Set<String>
+
+  /// Reads the prerequisites of each node, or returns the error. The installer of an architecture is read
+  /// once.
+  static func load(for nodes: [FleetNode], store: SecretFolder) -> [Name: Result<
+    NodePrerequisites, any Error
+  >] {
+    var byArchitecture: [Architecture?: Result<NodePrerequisites, any Error>] = [:]
+    return nodes.reduce(into: [:]) { prerequisites, node in
+      let architecture = node.installerArchitecture
+      if byArchitecture[architecture] == nil {
+        byArchitecture[architecture] = Result {
+          try NodePrerequisites(store, installerFor: architecture)
+        }
+      }
+      prerequisites[node.name] = byArchitecture[architecture]
+    }
+  }
+
+  private init(_ store: SecretFolder, installerFor architecture: Architecture?) throws {
+    if let architecture {
+      installer = try InstallerFile(for: architecture).require()
+    } else {
+      installer = []
+    }
+    previousKeyIDs = try store.formerReleaseKeyIDs()
+    // release.pub first: a run that is killed after another signer's key must not lock the fleet's store out.
+    for file in try store.releaseFiles().reversed() where !file.isPrivate {
+      if let bytes = try? store.read(file) {
+        releaseKeys.append(File(path: "\(NodeTrust.directory)/\(file.name)", bytes: bytes))
+      }
+    }
+    installerDigest = SHA256.digest(of: installer).description
+  }
+
+  /// Returns whether the node gets this installer.
+  ///
+  /// A newer installer stays: it reads what earlier versions build, and this one may not read what it has
+  /// installed. One that fails where this one does not is always replaced.
+  func replacesInstaller(of answer: NodeAnswer) -> Bool {
+    answer.isBorrowed
+      || answer.installer != installerDigest
+        && answer.installerVersion.map { $0 <= Self.installerVersion } ?? true
+  }
+
+  /// Copies the installer and the files that the node lacks to it.
+  func install(on node: FleetNode, answer: NodeAnswer, context: ExecutionContext)
+    async throws(ConnectionFailure) -> Report
+  {
+    var outcome = NodeShell.Outcome()
+    if node.system.needsInstaller, replacesInstaller(of: answer) {
+      context.log("gets imagegen-install", on: node)
+      outcome = try await context.shell.install(installer, digest: installerDigest, on: node.host)
+      // Its disk may be full, and the installer that has brought its releases can also roll back to them.
+      if !outcome.isDone, context.options.goal == .rollback, answer.installer != nil, !answer.isBorrowed {
+        context.log("keeps the one that it has: \(outcome.message)", on: node)
+        outcome = NodeShell.Outcome()
+      }
+    }
+    for file in node.driver.initialFiles(for: node, answer: answer, prerequisites: self) where outcome.isDone
+    {
+      outcome = try await context.shell.add(file.bytes, as: file.path, on: node.host)
+    }
+    return context.findings(for: outcome, on: node, message: "cannot be prepared")
+  }
+}

@@ -1,0 +1,64 @@
+internal import FleetAccess
+internal import Diagnostics
+internal import FleetModel
+internal import NodeConnections
+internal import RolloutPlanning
+
+/// Deploys bundles to a distribution, through `imagegen-install`.
+struct BundleDriver: ReleaseDriver {
+  /// Returns the node's name and the release keys, if it lacks them. Keys go only where there are none,
+  /// because only the operator may change whom a node trusts.
+  func initialFiles(for node: FleetNode, answer: NodeAnswer, prerequisites: NodePrerequisites)
+    -> [NodePrerequisites.File]
+  {
+    // The pinned host key says which node a bare machine is, whatever its provider has named it.
+    let name = NodePrerequisites.File(path: "/etc/imagegen/node", bytes: Array((node.identity + "\n").utf8))
+    return (answer.status?.release == nil ? [name] : []) + (answer.hasKeys ? [] : prerequisites.releaseKeys)
+  }
+
+  func evaluateRelease(of node: Name, in flake: FleetFlake) -> BuiltRelease? { nil }
+
+  func buildFindings(of node: FleetNode, suggestions: CommandSuggestions) -> Report {
+    guard node.release == nil else { return Report() }
+    return node.finding(
+      RolloutRules.secrets, message: "has no bundle in the output directory",
+      help: "run `\(suggestions.command(.build))`")
+  }
+
+  func fetchKeptReleases(
+    on node: FleetNode, answer: NodeAnswer, prerequisites: NodePrerequisites?, shell: NodeShell
+  )
+    async -> [RollbackTarget]?
+  {
+    let installer = prerequisites.flatMap { $0.replacesInstaller(of: answer) ? $0.installer : nil }
+    return try? await shell.keptBundles(asking: installer ?? [], on: node.host)
+  }
+
+  /// Asks the installer that would install the release for a dry run. The node's current installer may be
+  /// older, and would refuse what is new in a manifest.
+  func fetchPreview(
+    of step: DeploymentStep, options: DeploymentOptions, prerequisites: NodePrerequisites?, shell: NodeShell
+  )
+    async -> NodePreview?
+  {
+    guard let answer = step.answer, answer.status?.isInterrupted != true, step.node.release?.isSigned == true,
+      let head = try? step.node.release?.head()
+    else { return nil }
+    var question = NodePreview.Question(head: head, options: options.installerArguments(for: step))
+    if let prerequisites {
+      if prerequisites.replacesInstaller(of: answer) { question.installer = prerequisites.installer }
+      if !answer.hasKeys || !answer.trust.trusted.isDisjoint(with: prerequisites.previousKeyIDs) {
+        question.keys = prerequisites.releaseKeys.map(\.bytes)
+      }
+    } else if answer.installerVersion.map({ $0 < NodePrerequisites.installerVersion }) ?? true
+      || !answer.hasKeys
+    {
+      return nil
+    }
+    return try? await shell.preview(question, on: step.node.host)
+  }
+
+  func makeUpdater(for request: UpdateRequest) -> any NodeUpdater {
+    BundleUpdater(request: request)
+  }
+}

@@ -1,0 +1,163 @@
+public import Bundles
+public import Diagnostics
+internal import Encodings
+
+/// Builds the command lines that help texts suggest. They keep the operator's options, so they work when
+/// pasted.
+public struct CommandSuggestions: Sendable {
+  /// An option, without its hyphens, and one of its values.
+  public typealias PersistentOption = (option: String, value: String)
+
+  private let fleet: String
+  private let verb: String
+  private let arguments: [String]
+  private var persistentOptions: [PersistentOption]
+  /// Whether a commit gives the sequence, and not fleet.yaml.
+  public var isReleaseFromGit: Bool = false
+
+  /// Creates the suggestions for the command that is running.
+  ///
+  /// - Parameter persistentOptions: Options that every rollout of this fleet needs again, such as waived
+  /// rules.
+  public init(fleet: String, verb: String, arguments: [String], persistentOptions: [PersistentOption] = []) {
+    self.fleet = fleet
+    self.verb = verb
+    self.arguments = arguments
+    self.persistentOptions = persistentOptions
+  }
+
+  /// The command line that repeats the running command.
+  public var retry: String { retry(arguments: arguments) }
+
+  /// The command line that repeats the running command after the profiles were edited. `--resume` would
+  /// send the previous release, and perhaps to fewer nodes, so it is dropped together with its `--yes`.
+  public var retryAfterEdit: String {
+    retry(
+      arguments: arguments.contains("--resume")
+        ? arguments.filter { $0 != "--resume" && $0 != "--yes" } : arguments)
+  }
+
+  /// Returns the running command with this option for missing data in place of any other.
+  public func retry(with choice: DataChoice) -> String {
+    let options = DataChoice.allCases.map { "--" + $0.rawValue }
+    // `--set-aside` and its value work only with `--restore`.
+    let kept = zip([""] + arguments, arguments).filter {
+      choice == .restore || ![$0, $1].contains("--set-aside")
+    }
+    .map(\.1)
+    return retry(arguments: kept.filter { !options.contains($0) } + ["--" + choice.rawValue])
+  }
+
+  /// Returns suggestions that omit a persistent option, such as `without`.
+  ///
+  /// - Parameter values: The values to omit, or `nil` for all.
+  public func removingOption(_ option: String, values: [String]? = nil) -> CommandSuggestions {
+    var suggestions = self
+    suggestions.persistentOptions.removeAll { $0.option == option && values?.contains($0.value) != false }
+    return suggestions
+  }
+
+  /// Returns suggestions that omit the `--without` of these nodes.
+  public func includingNodes(_ nodes: [String]) -> CommandSuggestions {
+    removingOption("without", values: nodes.flatMap { [$0, "\(fleet)/\($0)"] })
+  }
+
+  /// The advice on how to make a new release of edited profiles.
+  public var newReleaseAdvice: String { isReleaseFromGit ? "commit that" : "increase release.sequence" }
+
+  /// The advice on how to deploy an earlier release that the nodes no longer keep.
+  public var redeploymentAdvice: String {
+    isReleaseFromGit
+      ? "check out the earlier commit, and run `\(command(.deploy, "--allow-downgrade"))`"
+      : "restore the earlier profiles, increase release.sequence, and run `\(command(.deploy))`"
+  }
+
+  /// Returns the advice on how to deploy an old commit with the current secret store.
+  public func currentStoreAdvice(path: String) -> String {
+    "the old commit has brought back an old store: take today's with `git restore --source=origin/HEAD --staged --worktree -- "
+      + "\(shellWord(path))`, or name your branch as the source; then run `\(retry)`"
+  }
+
+  /// Returns the command line that applies a verb to the whole fleet.
+  public func command(_ verb: OfferedCommand.Verb, _ options: String...) -> String {
+    commandLine(
+      verb, arguments: [fleet] + options,
+      options: [.deploy, .rollback].contains(verb) ? persistentOptions : [])
+  }
+
+  /// Returns the command line that removes a node from the fleet.
+  public func remove(_ node: String) -> String { commandLine(.remove, arguments: ["\(fleet)/\(node)"]) }
+
+  /// Returns the command line that takes imagegen off a node.
+  public func eject(_ node: String) -> String { commandLine(.eject, arguments: ["\(fleet)/\(node)"]) }
+
+  /// Returns the command line that restarts a service on one node or on all.
+  public func restart(_ service: String, on node: String? = nil) -> String {
+    commandLine(
+      .restart, arguments: [service, node.map { "\(fleet)/\($0)" } ?? fleet], options: persistentOptions)
+  }
+
+  /// Returns the command line that restores the previous value of a secret.
+  public func restore(_ secret: String) -> String {
+    commandLine(.secretsRestore, arguments: ["\(fleet)/\(secret)"], options: persistentOptions)
+  }
+
+  /// Returns the command line that copies a secret from the nodes into the store.
+  public func recover(_ secret: String) -> String {
+    commandLine(.secretsRecover, arguments: ["\(fleet)/\(secret)"], options: exclusionOptions)
+  }
+
+  /// Returns the command line that renames a secret.
+  public func rename(_ secret: String, to name: String) -> String {
+    commandLine(.secretsRename, arguments: ["\(fleet)/\(secret)", name])
+  }
+
+  /// The command line that replaces the keys that previous operators know.
+  public var rekey: String { commandLine(.secretsRekey, arguments: [fleet]) }
+
+  /// The command line that makes the nodes trust a new store.
+  public var adoptNodes: String { commandLine(.secretsAdopt, arguments: [fleet], options: exclusionOptions) }
+
+  /// The `--without` options, which are the only persistent ones that a command without steps reads.
+  private var exclusionOptions: [PersistentOption] { persistentOptions.filter { $0.option == "without" } }
+
+  /// Returns the command line that runs a shell command on a node.
+  public func run(_ command: String, on node: String) -> String {
+    commandLine(.run, arguments: ["\(fleet)/\(node)", "-c", command])
+  }
+
+  /// Returns the command line that runs a task on a node.
+  public func run(task: String, on node: String) -> String {
+    commandLine(.run, arguments: ["\(fleet)/\(node)", task])
+  }
+
+  /// Returns the command line that shows a unit's journal. Unlike journalctl(1), it redacts secrets.
+  public func logs(of unit: String, on node: String) -> String {
+    commandLine(.logs, arguments: [unit, "\(fleet)/\(node)"])
+  }
+
+  /// Returns the command line that replaces a disk, with a placeholder for the new disk.
+  public func replaceDisk(on node: String) -> String {
+    commandLine(.diskReplace, arguments: ["\(fleet)/\(node)", "DISK"])
+  }
+
+  /// Returns the running command with these arguments and the persistent options.
+  private func retry(arguments: [String]) -> String {
+    var arguments = arguments
+    arguments.insert(
+      contentsOf: commandArguments(for: persistentOptions),
+      at: arguments.firstIndex(of: "--") ?? arguments.endIndex)
+    return OfferedCommand(typed: verb, arguments.map(shellWord)).description
+  }
+
+  /// Returns a command line that is quoted for a shell.
+  private func commandLine(_ verb: OfferedCommand.Verb, arguments: [String], options: [PersistentOption] = [])
+    -> String
+  {
+    OfferedCommand(verb, (arguments + commandArguments(for: options)).map(shellWord)).description
+  }
+
+  private func commandArguments(for persistentOptions: [PersistentOption]) -> [String] {
+    persistentOptions.flatMap { ["--" + $0.option, $0.value] }
+  }
+}

@@ -1,0 +1,59 @@
+internal import Diagnostics
+public import FleetModel
+public import NodeConnections
+public import SecretStore
+
+/// What a node still has of the secrets that `secrets remove` has taken out of the store. A profile that lacks a secret deletes
+/// nothing: it may be an old one.
+public struct RemovedSecrets: Sendable {
+  private let keys: [SecretHistory.Key]
+  /// Those of them that neither the active release nor a kept one needs.
+  public let due: [SecretHistory.Key]
+  /// On NixOS, files stay when their system goes.
+  public let leftovers: [String]
+
+  public init(on node: FleetNode, answer: NodeAnswer, store: SecretFolder) {
+    let history: SecretHistory = node.secretHistory(answer) ?? SecretHistory()
+    let declared: Set<SecretHistory.Key> = Set(node.secrets.files.compactMap(\.key))
+    keys = history.entries.keys.filter { !declared.contains($0) && store.hasRemoved($0) }.sorted()
+    let releases: [String] =
+      node.system.isWholeSystem
+      ? ((answer.status?.keptSystems ?? []) + [answer.status?.release].compactMap(\.self)).map(\.digest)
+      : answer.kept.bundles
+    guard !keys.isEmpty, answer.status?.unconfirmed == nil,
+      let needed = answer.history.secretFiles(ofReleases: releases)
+    else {
+      (due, leftovers) = ([], [])
+      return
+    }
+    let wanted: Set<String> = Set(needed.values.joined())
+    let due: [SecretHistory.Key] = keys.filter {
+      !history.running.contains($0) && wanted.isDisjoint(with: Self.names(of: [$0]))
+    }
+    let names: Set<String> = Set(Self.names(of: due))
+    let paths: Set<String> = Set(
+      answer.history.changes.flatMap { $0.secretFiles.filter { !names.isDisjoint(with: $0.value) }.keys })
+    self.due = due
+    leftovers =
+      node.system.isWholeSystem ? paths.subtracting(Array(needed.keys) + node.secrets.paths).sorted() : []
+  }
+
+  public var isEmpty: Bool { keys.isEmpty }
+  public var dueNames: [String] { Self.names(of: due) }
+  public var waitingNames: [String] { Self.names(of: keys.filter { !due.contains($0) }) }
+
+  private static func names(of keys: [SecretHistory.Key]) -> [String] {
+    Set(keys.compactMap { SecretFile($0)?.secret?.description }).sorted()
+  }
+
+  /// Returns the removed secrets of each node that still has any.
+  public static func find(on nodes: [FleetNode], snapshot: FleetSnapshot, store: SecretFolder) -> [Name:
+    RemovedSecrets]
+  {
+    nodes.reduce(into: [:]) { found, node in
+      guard let answer = snapshot[node.name], !node.identityFindings(answer).hasErrors else { return }
+      let removed = RemovedSecrets(on: node, answer: answer, store: store)
+      if !removed.isEmpty { found[node.name] = removed }
+    }
+  }
+}
