@@ -48,7 +48,7 @@ extension ClusterGuard {
     let peers = Set(groups.flatMap { $0.voters.map(\.value) }).subtracting(chosen)
       .compactMap { FleetLoading.node($0, in: context.awaitingHardware).value?.node }
     let others = try await RunningVoters(
-      asking: peers, results: "\(request.out)/\(fleet.name.value)",
+      querying: peers, buildDirectory: "\(request.out)/\(fleet.name.value)",
       knownHosts: request.pins(of: fleet.name.value))
     self.init(isFormed: fleet.formed.value, groups: groups, chosen: Set(chosen), others: others)
   }

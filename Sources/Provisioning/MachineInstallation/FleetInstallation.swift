@@ -82,9 +82,9 @@ public struct FleetInstallation: Sendable {
   public mutating func evaluate(_ fleet: Fleet) async {
     let systems: [Name] = nixSystems
     guard !systems.isEmpty else { return }
-    let flake = GeneratedFlake(fleet, out: request.out)
-    if let warning = flake.warning { report.add(warning) }
-    report.merge(await flake.report(onInstalling: systems))
+    let flake = GeneratedFlake(fleet, outputDirectory: request.out)
+    if let warning = flake.unpinnedInputsWarning { report.add(warning) }
+    report.merge(await flake.checkSystems(beforeInstalling: systems))
   }
 
   public func close() async {

@@ -75,8 +75,8 @@ struct Rack: Sendable {
 
   func conditions(of nodes: [Node]) async throws(CommandFailure) -> [Name: NodeCondition] {
     do throws(HostError) {
-      return try await NodeCondition.of(
-        nodes, results: "\(request.settings.out)/\(fleet.name.value)",
+      return try await NodeCondition.query(
+        nodes, buildDirectory: "\(request.settings.out)/\(fleet.name.value)",
         knownHosts: request.overSSH.pins(of: fleet.name.value))
     } catch {
       throw .environment(error)

@@ -96,9 +96,9 @@ extension Rack {
       return report
     }
     guard HostProgram.find("nixos-anywhere") != nil else { throw ArmedInstallation.noNixosAnywhere }
-    let flake: GeneratedFlake = GeneratedFlake(fleet, out: request.settings.out)
-    var report: Report = await flake.report(onInstalling: systems)
-    if let warning = flake.warning { report.add(warning) }
+    let flake: GeneratedFlake = GeneratedFlake(fleet, outputDirectory: request.settings.out)
+    var report: Report = await flake.checkSystems(beforeInstalling: systems)
+    if let warning = flake.unpinnedInputsWarning { report.add(warning) }
     return report
   }
 }

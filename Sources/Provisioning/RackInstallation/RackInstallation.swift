@@ -150,7 +150,7 @@ public struct RackInstallation {
   }
 
   private func objection(to condition: NodeCondition, of machine: RackMachine, _ rack: Rack) -> Objection? {
-    guard let fault = condition.fault else { return nil }
+    guard let fault = condition.problem else { return nil }
     if case .skip(let reason) = machine.work, reason != .installed {
       return Objection("counts as installed, as it \(reason.text)", rack.choice(for: machine.node))
     }

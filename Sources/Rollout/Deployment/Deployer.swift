@@ -44,7 +44,9 @@ public struct Deployer: Sendable {
 
   /// Marks a stopped rollout as complete if this empty plan shows that the nodes have finished it by themselves.
   public func completeStoppedRollout(given plan: DeploymentPlan) throws {
-    guard plan.completes(fleet.model), var record = plan.previousRollout, !record.isComplete else { return }
+    guard plan.updatesAllNodes(of: fleet.model), var record = plan.previousRollout, !record.isComplete else {
+      return
+    }
     record.isComplete = true
     try record.write(to: fleet.recordDirectory)
   }

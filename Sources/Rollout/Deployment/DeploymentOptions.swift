@@ -60,14 +60,14 @@ public struct DeploymentOptions: Sendable {
   /// Entries of `keep` whose lines become the profile's.
   public var overwrittenLinePrefixes: [String] = []
   /// The way in which nodes that lack their data proceed.
-  private(set) var data: DataChoice?
+  private(set) var dataChoice: DataChoice?
   /// The data directories whose files make way for a restore.
   public var directoriesToSetAside: [String] = []
   /// Whether nodes take a release although they have run a later one.
   public var allowsDowngrade: Bool = false
   /// Units that may fail under the new release.
   public var allowedFailures: Set<String> = []
-  public var reboot: RebootPolicy = .never
+  public var rebootPolicy: RebootPolicy = .never
   /// Seconds after its switch in which a node must be ready and reached; `nil` for what its services may need.
   public var confirmWithin: Int?
 
@@ -82,8 +82,8 @@ public struct DeploymentOptions: Sendable {
   public init() {}
 
   /// Sets `data` from `--restore` or `--start-empty`, whichever was given.
-  public mutating func chooseData(by isGiven: (_ option: String) -> Bool) {
-    data = DataChoice.allCases.first { isGiven($0.rawValue) }
+  public mutating func selectDataChoice(where isGiven: (_ option: String) -> Bool) {
+    dataChoice = DataChoice.allCases.first { isGiven($0.rawValue) }
   }
 
   /// Returns the seconds in which a node must be ready and reachable after its switch.
@@ -92,7 +92,7 @@ public struct DeploymentOptions: Sendable {
   }
 
   /// Returns the values of `--overwrite-kept` that apply to this node's files.
-  func overwrittenLines(of node: FleetNode) -> [String] {
+  func overwrittenLinePrefixes(for node: FleetNode) -> [String] {
     overwrittenLinePrefixes.filter { prefix in
       node.profile.services.flatMap(\.files).contains { $0.keep.map(\.value).contains(prefix) }
     }
@@ -101,9 +101,9 @@ public struct DeploymentOptions: Sendable {
   /// Returns the arguments that pass the operator's waivers and data options to the installer.
   func installerArguments(for step: DeploymentStep) -> [String] {
     let sequence = allowsDowngrade && step.action == .install ? step.targetRelease?.sequence : nil
-    let lines = step.action == .install ? overwrittenLines(of: step.node) : []
+    let lines = step.action == .install ? overwrittenLinePrefixes(for: step.node) : []
     let dataOptions =
-      step.copiedData.map { "--adopt=" + $0 } + (data.map { ["--" + $0.rawValue] } ?? [])
+      step.copiedDataDirectories.map { "--adopt=" + $0 } + (dataChoice.map { ["--" + $0.rawValue] } ?? [])
     let setAside = directoriesToSetAside.map { "--set-aside=" + $0 }
     return (step.action == .install ? dataOptions + setAside : [])
       + skippedRules.filter { !Self.toolRules.contains($0) }.flatMap { ["--skip", $0] }

@@ -6,7 +6,7 @@ internal import NodeConnections
 
 extension NodeRefusal {
   /// What the operator can do about it. The node's own help is for its console, and may name options that `deploy` lacks.
-  func help(_ suggestions: CommandSuggestions) -> String {
+  func help(using suggestions: CommandSuggestions) -> String {
     let again = "then run `\(suggestions.retry)`"
     guard let rule else { return "fix the cause, \(again)" }
     let skip = "`\(suggestions.retry) --skip \(rule.rawValue)`"

@@ -21,21 +21,23 @@ public struct DiskReplacement: Sendable {
   /// - Parameters:
   ///   - word: The new disk: a path, the kernel's name or its serial number.
   ///   - mayErase: Whether it may have contents.
-  public static func plan(for name: Name, of fleet: ConnectedFleet, with word: String, mayErase: Bool)
+  public static func plan(for name: Name, of fleet: ConnectedFleet, newDisk word: String, mayErase: Bool)
     async throws -> Checked<DiskReplacement>
   {
     let node = try fleet.node(named: name.description)
-    let refusal = { (obstacle: MirroredDisks.Obstacle) -> Checked<DiskReplacement> in
+    let refusal = { (obstacle: MirroredDisks.ReplacementError) -> Checked<DiskReplacement> in
       let message = terminalSafe("\(obstacle.reason), so imagegen cannot replace a disk of it")
       return Checked(nil, node.finding(ArrayRules.notReplaceable, message: message, help: obstacle.help))
     }
     let plan: DiskPlan
-    do throws(MirroredDisks.Obstacle) { plan = try MirroredDisks.of(node.profile, arrays: []).plan } catch {
+    do throws(MirroredDisks.ReplacementError) {
+      plan = try MirroredDisks.makeValidated(for: node.profile, arrays: []).plan
+    } catch {
       return refusal(error)
     }
     let survey: DiskSurvey
     do throws(ConnectionFailure) {
-      let identity = node.identityFindings(try await fleet.shell.ask(node.host, .identity))
+      let identity = node.identityFindings(for: try await fleet.shell.ask(node.host, .identity))
       guard !identity.hasErrors else { return Checked(nil, identity) }
       let disks: [(name: String, device: String)] = node.profile.machineDisks.map { disk in
         let known: String? = disk.statedDevice?.description ?? disk.serial?.value
@@ -45,7 +47,7 @@ public struct DiskReplacement: Sendable {
     } catch {
       return Checked(nil, node.finding(for: error, suggestions: fleet.suggestions))
     }
-    do throws(MirroredDisks.Obstacle) {
+    do throws(MirroredDisks.ReplacementError) {
       let mirror = MirroredDisks(plan: plan, arrays: survey.arrays)
       return try decide(word, survey: survey, mirror, on: node, of: fleet, mayErase: mayErase)
     } catch {
@@ -56,9 +58,9 @@ public struct DiskReplacement: Sendable {
   private static func decide(
     _ word: String, survey: DiskSurvey, _ mirror: MirroredDisks, on node: FleetNode,
     of fleet: ConnectedFleet, mayErase: Bool
-  ) throws(MirroredDisks.Obstacle) -> Checked<DiskReplacement> {
+  ) throws(MirroredDisks.ReplacementError) -> Checked<DiskReplacement> {
     guard survey.installation == node.identity else {
-      throw MirroredDisks.Obstacle(
+      throw MirroredDisks.ReplacementError(
         reason: survey.installation.map { "was installed as \($0)" } ?? "was not installed by imagegen",
         help: "on the node, partition the new disk, use `mdadm --add`, and install the boot loader")
     }
@@ -69,23 +71,23 @@ public struct DiskReplacement: Sendable {
           ArrayRules.unfitDisk, message: "has \(survey.matches > 1 ? "several disks" : "no disk") \(word)",
           help: terminalSafe("name the whole disk; the node has \(survey.diskList)")))
     }
-    let check = NewDiskCheck(disk: new, survey: survey, node: node, suggestions: fleet.suggestions)
-    if let refusal = check.claim { return Checked(nil, check.finding(refusal)) }
+    let check = NewDiskCheck(candidate: new, survey: survey, node: node, suggestions: fleet.suggestions)
+    if let refusal = check.availabilityError { return Checked(nil, check.report(for: refusal)) }
     let lost = try place(of: check, in: mirror)
-    let work = try ReplacementSteps(for: lost, of: mirror, espPlaces: survey.espPlaces)
-    if let refusal = check.unfitness(for: lost, of: mirror, work, mayErase: mayErase) {
-      return Checked(nil, check.finding(refusal))
+    let work = try ReplacementSteps(for: lost, of: mirror, espMountPoints: survey.espPlaces)
+    if let refusal = check.suitabilityError(replacing: lost, of: mirror, steps: work, mayErase: mayErase) {
+      return Checked(nil, check.report(for: refusal))
     }
     let names: [String] = lost.partitions.map { "\($0.number) \($0.name)" }
     let erasure: String = new.contents.isEmpty ? "erase the disk, which is empty" : "erase \(new.contentList)"
     let first: [ReplacementSteps.Step] = [
-      (.erase, erasure), (.mark(like: work.goodDisk), "mark it as a disk of \(node.identity)"),
+      (.erase, erasure), (.mark(like: work.healthyDisk), "mark it as a disk of \(node.identity)"),
       (
         .table(arguments: lost.partitions.tableArguments),
         "create the partitions \(names.joined(separator: ", "))"
       ),
     ]
-    let isResumed = check.begunAs != nil
+    let isResumed = check.resumedDiskName != nil
     return Checked(
       DiskReplacement(
         node: node, shell: fleet.shell, suggestions: fleet.suggestions, lost: lost, new: new,
@@ -94,24 +96,25 @@ public struct DiskReplacement: Sendable {
   }
 
   /// Of several lost disks, the one that the profile says it is, or else the first.
-  private static func place(of check: NewDiskCheck, in mirror: MirroredDisks) throws(MirroredDisks.Obstacle)
+  private static func place(of check: NewDiskCheck, in mirror: MirroredDisks) throws(MirroredDisks
+    .ReplacementError)
     -> DiskPlan.Disk
   {
-    var lost = mirror.lost()
-    if let name = check.begunAs { lost = mirror.plan.disks.filter { "\($0.name.value)" == name } }
-    let named = lost.first { check.disk.profileDisks.contains("\($0.name.value)") }
+    var lost = mirror.missingDisks()
+    if let name = check.resumedDiskName { lost = mirror.plan.disks.filter { "\($0.name.value)" == name } }
+    let named = lost.first { check.candidate.profileDisks.contains("\($0.name.value)") }
     guard let chosen = named ?? lost.first else {
-      throw MirroredDisks.Obstacle(
+      throw MirroredDisks.ReplacementError(
         reason: "has no array that misses a disk of its profile",
         help: "take the old disk out first, or mark its partitions with `mdadm --fail` on the node")
     }
     for partition in chosen.partitions {
-      guard let array = mirror.array(of: partition), let member = mirror.member(partition),
-        member.disk != check.disk.disk.name
+      guard let array = mirror.array(of: partition), let member = mirror.workingMember(for: partition),
+        member.disk != check.candidate.disk.name
       else { continue }
-      let fail = check.suggestions.run(
-        "mdadm /dev/\(array.device) --fail /dev/\(member.device)", on: check.node.name.description)
-      throw MirroredDisks.Obstacle(
+      let fail = check.suggestions.command(
+        running: "mdadm /dev/\(array.device) --fail /dev/\(member.device)", on: check.node.name.description)
+      throw MirroredDisks.ReplacementError(
         reason: "still uses \(member.device) of the old disk \(chosen.name.value) in array \(array.name)",
         help: "take the old disk out, or run `\(fail)`")
     }
@@ -126,7 +129,7 @@ public struct DiskReplacement: Sendable {
   }
 
   /// For programs.
-  public var members: [JSONValue.Member] {
+  public var jsonMembers: [JSONValue.Member] {
     let disk: JSONValue = .object([
       "device": .string(path), "serial": new.disk.serial.map { .string($0) },
       "bytes": .integer(Int(new.disk.bytes)),
@@ -162,7 +165,7 @@ public struct DiskReplacement: Sendable {
   }
 
   /// What to do once it is carried out.
-  public var farewell: String {
+  public var completionMessage: String {
     "\(node.name) rebuilds its arrays; `\(suggestions.command(.status))` shows how far they are"
   }
 
@@ -175,7 +178,7 @@ public struct DiskReplacement: Sendable {
     if let serial = lost.serial, serial.value != new.disk.serial {
       keys.append(new.disk.serial.map { "`serial: \"\($0)\"`" } ?? "`serial: null`")
     }
-    if lost.size.value.bytes > new.disk.bytes { keys.append("`size: \(new.disk.size)`") }
+    if lost.size.value.bytes > new.disk.bytes { keys.append("`size: \(new.disk.roundedSize)`") }
     guard !keys.isEmpty else { return Report() }
     return Report(
       Diagnostic(

@@ -10,80 +10,81 @@ struct NewDiskCheck {
   /// What follows the disk's path, and what to do.
   typealias Refusal = (reason: String, help: String)
 
-  let disk: DiskSurvey.Candidate
+  let candidate: DiskSurvey.Candidate
   let survey: DiskSurvey
   let node: FleetNode
   let suggestions: CommandSuggestions
 
-  private var path: String { disk.links.first ?? "/dev/\(disk.disk.name)" }
+  private var path: String { candidate.links.first ?? "/dev/\(candidate.disk.name)" }
   private var otherDisk: String { "name the new disk; the node has \(survey.diskList)" }
 
   /// The disk of the profile that an earlier run has begun to make of it.
-  var begunAs: String? { survey.begun.first { $0.value == disk.table }?.key }
+  var resumedDiskName: String? { survey.begun.first { $0.value == candidate.table }?.key }
 
   /// Why it is not the operator's to give, whichever disk it would replace.
-  var claim: Refusal? {
+  var availabilityError: Refusal? {
     for array in survey.arrays {
-      if array.members.contains(where: { $0.disk == disk.disk.name && $0.state == .failed }) {
+      if array.members.contains(where: { $0.disk == candidate.disk.name && $0.state == .failed }) {
         return ("has failed in array \(array.name)", otherDisk)
       }
     }
-    if disk.isUnreadable || disk.isReadOnly {
-      return (disk.isReadOnly ? "is read-only" : "cannot be read", otherDisk)
+    if candidate.isUnreadable || candidate.isReadOnly {
+      return (candidate.isReadOnly ? "is read-only" : "cannot be read", otherDisk)
     }
-    if let owner = disk.owner, owner != node.identity {
-      let forget = suggestions.run(
-        "dd if=/dev/zero of=\(path) bs=4096 seek=255 count=1", on: node.name.description)
+    if let owner = candidate.owner, owner != node.identity {
+      let forget = suggestions.command(
+        running: "dd if=/dev/zero of=\(path) bs=4096 seek=255 count=1", on: node.name.description)
       return ("belongs to \(owner)", "if \(owner) no longer needs it, remove its mark with `\(forget)`")
     }
-    guard begunAs == nil else { return nil }
-    if let holder = disk.holders.first {
+    guard resumedDiskName == nil else { return nil }
+    if let holder = candidate.holders.first {
       guard let array = survey.arrays.first(where: { $0.device == holder.value }) else {
         return ("is in use: \(holder.value) has \(holder.device)", otherDisk)
       }
-      let stop = suggestions.run("mdadm --stop /dev/\(array.device)", on: node.name.description)
+      let stop = suggestions.command(running: "mdadm --stop /dev/\(array.device)", on: node.name.description)
       return array.condition == .inactive
         ? ("is in use by the inactive array \(array.name)", "if its data is not needed, run `\(stop)`")
         : ("is in use: \(holder.device) is a member of array \(array.name)", otherDisk)
     }
-    return disk.mountPoints.first.map { ("is in use: it is mounted at \($0)", otherDisk) }
+    return candidate.mountPoints.first.map { ("is in use: it is mounted at \($0)", otherDisk) }
   }
 
   /// Why it cannot take the place of this disk.
-  func unfitness(
-    for lost: DiskPlan.Disk, of mirror: MirroredDisks, _ steps: ReplacementSteps, mayErase: Bool
+  func suitabilityError(
+    replacing lost: DiskPlan.Disk, of mirror: MirroredDisks, steps: ReplacementSteps, mayErase: Bool
   ) -> Refusal? {
     // A data disk need not be mounted.
-    let missing = mirror.lost().map(\.name.value) + [lost.name.value]
+    let missing = mirror.missingDisks().map(\.name.value) + [lost.name.value]
     for other in mirror.plan.disks where !missing.contains(other.name.value) {
-      let hasLabel = disk.owner != nil && other.partitions.contains { disk.labels.contains($0.label) }
-      if hasLabel || disk.profileDisks.contains(other.name.value.description) {
+      let hasLabel =
+        candidate.owner != nil && other.partitions.contains { candidate.labels.contains($0.label) }
+      if hasLabel || candidate.profileDisks.contains(other.name.value.description) {
         return ("is disk \(other.name.value) of the profile", otherDisk)
       }
     }
-    if disk.disk.bytes < steps.leastBytes {
+    if candidate.disk.bytes < steps.minimumDiskBytes {
       return (
-        "is too small: it has \(disk.disk.bytes) bytes, and disk \(lost.name.value) needs \(steps.leastBytes)",
+        "is too small: it has \(candidate.disk.bytes) bytes, and disk \(lost.name.value) needs \(steps.minimumDiskBytes)",
         "use a larger disk"
       )
     }
-    if disk.sectorBytes > steps.sectorBytes {
+    if candidate.sectorBytes > steps.maximumSectorBytes {
       return (
-        "has sectors of \(disk.sectorBytes) bytes, and the arrays have \(steps.sectorBytes)",
+        "has sectors of \(candidate.sectorBytes) bytes, and the arrays have \(steps.maximumSectorBytes)",
         "use a disk with the same sector size, or reformat it, for example with `nvme format`"
       )
     }
-    guard begunAs == nil, !mayErase, !disk.contents.isEmpty else { return nil }
+    guard resumedDiskName == nil, !mayErase, !candidate.contents.isEmpty else { return nil }
     return (
-      "is not empty: it has \(disk.contentList)",
+      "is not empty: it has \(candidate.contentList)",
       "if nothing on it is needed, run `\(suggestions.retry) --erase`"
     )
   }
 
-  func finding(_ refusal: Refusal) -> Report {
+  func report(for refusal: Refusal) -> Report {
     node.finding(
       ArrayRules.unfitDisk,
-      message: terminalSafe("cannot take /dev/\(disk.disk.name), which \(refusal.reason)"),
+      message: terminalSafe("cannot take /dev/\(candidate.disk.name), which \(refusal.reason)"),
       help: terminalSafe(refusal.help))
   }
 }
@@ -95,12 +96,12 @@ extension DiskSurvey {
 
 extension DiskSurvey.Disk {
   /// Rounded down to what a profile would say.
-  var size: ByteCount {
+  var roundedSize: ByteCount {
     let unit: UInt64 = bytes >= 16 << 30 ? 1 << 30 : 1 << 20
     return ByteCount(bytes: bytes / unit * unit)
   }
 
-  var text: String { "/dev/\(name) (\(serial.map { "serial " + $0 } ?? "no serial number"), \(size))" }
+  var text: String { "/dev/\(name) (\(serial.map { "serial " + $0 } ?? "no serial number"), \(roundedSize))" }
 }
 
 extension DiskSurvey.Candidate {

@@ -7,16 +7,16 @@ internal import NodeConnections
 
 /// What makes a new disk of a lost one, and how large that has to be.
 struct ReplacementSteps {
-  typealias Obstacle = MirroredDisks.Obstacle
+  typealias Obstacle = MirroredDisks.ReplacementError
   typealias Step = (step: DiskStep, text: String)
 
   /// Those that follow the partition table. Arrays come last: `status` shows them as degraded until all else is done.
   private(set) var steps: [Step] = []
-  private(set) var leastBytes: UInt64
+  private(set) var minimumDiskBytes: UInt64
   /// The largest sectors with which the arrays stay as their file systems know them.
-  private(set) var sectorBytes = Int.max
+  private(set) var maximumSectorBytes = Int.max
   /// The kernel's name of a disk that has the arrays' data.
-  private(set) var goodDisk = ""
+  private(set) var healthyDisk = ""
 
   private let disk: DiskPlan.Disk
   private let mirror: MirroredDisks
@@ -26,10 +26,11 @@ struct ReplacementSteps {
     "restore `disk` as it was when the node was installed, but for devices and serial numbers"
 
   /// - Parameter espPlaces: Where the node's installation mounts ESPs.
-  init(for disk: DiskPlan.Disk, of mirror: MirroredDisks, espPlaces: [String]) throws(Obstacle) {
+  init(for disk: DiskPlan.Disk, of mirror: MirroredDisks, espMountPoints espPlaces: [String]) throws(Obstacle)
+  {
     (self.disk, self.mirror) = (disk, mirror)
     let lastSector: UInt64 = disk.partitions.last?.sectors.upperBound ?? 0
-    leastBytes = (lastSector + 1) * Geometry.sector
+    minimumDiskBytes = (lastSector + 1) * Geometry.sector
     var ownPlace: String?
     for partition in disk.partitions {
       switch partition.content {
@@ -52,12 +53,12 @@ struct ReplacementSteps {
         throw Obstacle(
           reason:
             "keeps data in partition \(partition.name) of disk \(disk.name.value) that no array has a copy of",
-          help: MirroredDisks.installAgain)
+          help: MirroredDisks.reinstallationHelp)
       }
     }
     // The second table, and the alignment before it.
-    let mebibytes: UInt64 = (leastBytes + Self.mebibyte - 1) / Self.mebibyte
-    leastBytes = mebibytes * Self.mebibyte + Self.secondTable
+    let mebibytes: UInt64 = (minimumDiskBytes + Self.mebibyte - 1) / Self.mebibyte
+    minimumDiskBytes = mebibytes * Self.mebibyte + Self.secondTable
     addLoaders(directory: ownPlace ?? espPlaces.first ?? "/boot")
     steps += joins
   }
@@ -71,19 +72,19 @@ struct ReplacementSteps {
     else {
       throw Obstacle(
         reason: "has no working array \(partition.arrayName ?? "") to rebuild from",
-        help: "look at /proc/mdstat on the node; if the data is lost, " + MirroredDisks.installAgain)
+        help: "look at /proc/mdstat on the node; if the data is lost, " + MirroredDisks.reinstallationHelp)
     }
     guard array.level != "raid0" else {
       throw Obstacle(
-        reason: "has no copy of the data in array \(array.name)", help: MirroredDisks.installAgain)
+        reason: "has no copy of the data in array \(array.name)", help: MirroredDisks.reinstallationHelp)
     }
     if partition.size.value == .rest, partition.number == disk.partitions.count {
       // It has grown with the disks, which may be larger than the profile says.
-      leastBytes = partition.sectors.lowerBound * Geometry.sector + array.memberBytes
+      minimumDiskBytes = partition.sectors.lowerBound * Geometry.sector + array.memberBytes
     } else if partition.bytes < array.memberBytes {
       throw Obstacle(reason: "has a larger array \(array.name) than its profile", help: Self.changed)
     }
-    (goodDisk, sectorBytes) = (good, min(sectorBytes, array.sectorBytes))
+    (healthyDisk, maximumSectorBytes) = (good, min(maximumSectorBytes, array.sectorBytes))
     joins.append(
       (
         .join(partition.number, array: array.device),

@@ -86,58 +86,64 @@ public struct CommandSuggestions: Sendable {
   }
 
   /// Returns the command line that removes a node from the fleet.
-  public func remove(_ node: String) -> String { commandLine(.remove, arguments: ["\(fleet)/\(node)"]) }
+  public func removeCommand(for node: String) -> String {
+    commandLine(.remove, arguments: ["\(fleet)/\(node)"])
+  }
 
   /// Returns the command line that takes imagegen off a node.
-  public func eject(_ node: String) -> String { commandLine(.eject, arguments: ["\(fleet)/\(node)"]) }
+  public func ejectCommand(for node: String) -> String {
+    commandLine(.eject, arguments: ["\(fleet)/\(node)"])
+  }
 
   /// Returns the command line that restarts a service on one node or on all.
-  public func restart(_ service: String, on node: String? = nil) -> String {
+  public func restartCommand(for service: String, on node: String? = nil) -> String {
     commandLine(
       .restart, arguments: [service, node.map { "\(fleet)/\($0)" } ?? fleet], options: persistentOptions)
   }
 
   /// Returns the command line that restores the previous value of a secret.
-  public func restore(_ secret: String) -> String {
+  public func restoreCommand(forSecret secret: String) -> String {
     commandLine(.secretsRestore, arguments: ["\(fleet)/\(secret)"], options: persistentOptions)
   }
 
   /// Returns the command line that copies a secret from the nodes into the store.
-  public func recover(_ secret: String) -> String {
+  public func recoverCommand(forSecret secret: String) -> String {
     commandLine(.secretsRecover, arguments: ["\(fleet)/\(secret)"], options: exclusionOptions)
   }
 
   /// Returns the command line that renames a secret.
-  public func rename(_ secret: String, to name: String) -> String {
+  public func renameCommand(forSecret secret: String, to name: String) -> String {
     commandLine(.secretsRename, arguments: ["\(fleet)/\(secret)", name])
   }
 
   /// The command line that replaces the keys that previous operators know.
-  public var rekey: String { commandLine(.secretsRekey, arguments: [fleet]) }
+  public var rekeyCommand: String { commandLine(.secretsRekey, arguments: [fleet]) }
 
   /// The command line that makes the nodes trust a new store.
-  public var adoptNodes: String { commandLine(.secretsAdopt, arguments: [fleet], options: exclusionOptions) }
+  public var adoptCommand: String {
+    commandLine(.secretsAdopt, arguments: [fleet], options: exclusionOptions)
+  }
 
   /// The `--without` options, which are the only persistent ones that a command without steps reads.
   private var exclusionOptions: [PersistentOption] { persistentOptions.filter { $0.option == "without" } }
 
   /// Returns the command line that runs a shell command on a node.
-  public func run(_ command: String, on node: String) -> String {
+  public func command(running command: String, on node: String) -> String {
     commandLine(.run, arguments: ["\(fleet)/\(node)", "-c", command])
   }
 
   /// Returns the command line that runs a task on a node.
-  public func run(task: String, on node: String) -> String {
+  public func command(runningTask task: String, on node: String) -> String {
     commandLine(.run, arguments: ["\(fleet)/\(node)", task])
   }
 
   /// Returns the command line that shows a unit's journal. Unlike journalctl(1), it redacts secrets.
-  public func logs(of unit: String, on node: String) -> String {
+  public func logsCommand(for unit: String, on node: String) -> String {
     commandLine(.logs, arguments: [unit, "\(fleet)/\(node)"])
   }
 
   /// Returns the command line that replaces a disk, with a placeholder for the new disk.
-  public func replaceDisk(on node: String) -> String {
+  public func replaceDiskCommand(for node: String) -> String {
     commandLine(.diskReplace, arguments: ["\(fleet)/\(node)", "DISK"])
   }
 

@@ -94,7 +94,8 @@ public struct ConnectedFleet: Sendable {
       var loaded = LoadedNode(name: name, errors: checked.report.errors)
       if let resolved = checked.value {
         loaded.node = FleetNode(
-          resolved.node, declared: fleet.secrets, results: "\(outputDirectory)/\(fleet.name.value)",
+          resolved.node, declaredSecrets: fleet.secrets,
+          buildDirectory: "\(outputDirectory)/\(fleet.name.value)",
           isInLab: isInLab, doubts: resolved.doubts)
         loaded.startingNode = StartingNode(resolved.node, in: fleet)
       }

@@ -7,7 +7,7 @@ public struct Deadline: Sendable {
   public init(seconds: Int) { end = HostClock.milliseconds + seconds * 1000 }
 
   /// The number of seconds that remain.
-  public var seconds: Int { max(0, (end - HostClock.milliseconds) / 1000) }
+  public var remainingSeconds: Int { max(0, (end - HostClock.milliseconds) / 1000) }
 
   /// Calls `body` at growing intervals until it returns a value. Returns `nil` if the deadline passes
   /// first.
@@ -19,9 +19,9 @@ public struct Deadline: Sendable {
     var shortDelays: ArraySlice<Int> = isEager ? [100, 200, 400] : []
     while true {
       if let value = await body() { return value }
-      guard seconds > 0 else { return nil }
+      guard remainingSeconds > 0 else { return nil }
       try? await Task.sleep(
-        for: .milliseconds(shortDelays.popFirst() ?? 1000 * min(1 + clock.seconds / 5, 7, seconds)))
+        for: .milliseconds(shortDelays.popFirst() ?? 1000 * min(1 + clock.seconds / 5, 7, remainingSeconds)))
     }
   }
 }

@@ -1,6 +1,6 @@
 /// Text of a node's programs without escape sequences, and without control characters but newline and tab.
 public enum PlainText {
-  public static func of(_ text: String) -> String {
+  public static func sanitized(_ text: String) -> String {
     if text.utf8.allSatisfy({ (32..<127).contains($0) }) { return text }
     var plain = String.UnicodeScalarView()
     var rest = text.unicodeScalars[...]

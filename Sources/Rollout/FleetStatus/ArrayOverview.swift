@@ -22,7 +22,7 @@ struct ArrayOverview {
     let mirror = node.profile.disk.flatMap { DiskPlanner.plan($0).value }.map {
       MirroredDisks(plan: $0, arrays: arrays)
     }
-    for array in arrays { describe(array, lost: mirror?.lost(by: array) ?? []) }
+    for array in arrays { describe(array, lost: mirror?.missingDisks(from: array) ?? []) }
   }
 
   private mutating func describe(_ array: RunningArray, lost: [DiskPlan.Disk]) {
@@ -37,7 +37,8 @@ struct ArrayOverview {
         "failed": .strings(ifAny: failed), "lostDisks": .strings(ifAny: lostNames),
       ]))
     let progress = array.percent.map { " (\($0)%)" } ?? ""
-    let look = "run `\(suggestions.run("mdadm --detail /dev/" + array.device, on: node.name.description))`"
+    let look =
+      "run `\(suggestions.command(running: "mdadm --detail /dev/" + array.device, on: node.name.description))`"
     switch array.condition {
     case .whole: return
     case .rebuilding:
@@ -63,10 +64,12 @@ struct ArrayOverview {
   }
 
   private var remedy: String {
-    do throws(MirroredDisks.Obstacle) { _ = try MirroredDisks.of(node.profile, arrays: []) } catch {
+    do throws(MirroredDisks.ReplacementError) {
+      _ = try MirroredDisks.makeValidated(for: node.profile, arrays: [])
+    } catch {
       return "put in a new disk; " + error.help
     }
-    return "put in a new disk, and run `\(suggestions.replaceDisk(on: node.name.description))`"
+    return "put in a new disk, and run `\(suggestions.replaceDiskCommand(for: node.name.description))`"
   }
 
   private mutating func add(_ rule: Rule, _ message: String, help: String) {

@@ -14,14 +14,14 @@ public struct FleetOverview: Sendable {
   /// The cells of each node.
   public let rows: [[String]]
   /// The nodes and the quorum groups, for programs.
-  public let members: [JSONValue.Member]
+  public let jsonMembers: [JSONValue.Member]
 
   /// Asks nodes and the other voters of their groups, and describes the answers.
   ///
   /// - Parameters:
   ///   - chosen: `nil` for all nodes and groups.
   ///   - now: Seconds since 1970.
-  public init(asking fleet: ConnectedFleet, about chosen: Set<Name>?, now: Int) async {
+  public init(querying fleet: ConnectedFleet, selectedNames chosen: Set<Name>?, now: Int) async {
     let shown: [FleetNode] = fleet.nodes.filter { chosen?.contains($0.name) ?? true }
     let groups: [QuorumGroup] = fleet.groups.filter { group in
       let voters: [Name] = group.voters.map(\.value)
@@ -83,7 +83,9 @@ public struct FleetOverview: Sendable {
     for line in UpkeepOverview.differences(upkeep.compactMapValues { try? $0.get() }) {
       text += "  \(line)\n"
     }
-    members = [.init("nodes", .array(nodes.map { .object($0.members) })), .init("groups", .array(groups))]
+    jsonMembers = [
+      .init("nodes", .array(nodes.map { .object($0.members) })), .init("groups", .array(groups)),
+    ]
   }
 
   /// What the nodes run, which need not be what the checkout would build.

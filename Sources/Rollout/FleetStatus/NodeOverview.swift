@@ -35,8 +35,8 @@ struct NodeOverview {
       if failure.fault != nil { add("readable", .bool(false)) }
       add("reason", .string(failure.message), note: terminalSafe(failure.message))
     case .success(let answer):
-      report = node.identityFindings(answer)
-      report.merge(node.departureFindings(answer, suggestions: suggestions))
+      report = node.identityFindings(for: answer)
+      report.merge(node.departureFindings(for: answer, suggestions: suggestions))
       if !report.hasErrors { checkSetup(answer) }
       add("reachable", .bool(true))
       add("system", .string(answer.system))
@@ -79,7 +79,7 @@ struct NodeOverview {
   }
 
   private mutating func checkSetup(_ answer: NodeAnswer) {
-    report.merge(node.systemFindings(answer, suggestions: suggestions))
+    report.merge(node.distributionFindings(for: answer, suggestions: suggestions))
     // A host that was ejected, or set up by hand, does its work without a release.
     let serves: Bool = answer.isUnmanaged && answer.unmanagedUnits.count == node.fullQuery.units.count
     guard node.hasRelease, answer.status?.release == nil, !serves else { return }
@@ -142,7 +142,7 @@ struct NodeOverview {
   }
 
   private mutating func describe(_ history: NodeHistory) {
-    if let change = history.activation { add("deployed", change.json, note: change.credit) }
+    if let change = history.activation { add("deployed", change.json, note: change.attribution) }
     guard let last = history.changes.last else { return }
     let note = "\(last.action.rawValue) \(last.to.version) \(last.author): \(last.result.text)"
     add("lastChange", last.json, note: last.result == .done ? nil : terminalSafe(note))
@@ -153,8 +153,10 @@ struct NodeOverview {
   }
 
   private mutating func describe(_ disks: MissingDisks) {
-    guard !disks.places.isEmpty else { return }
-    add("missingMounts", .strings(disks.places), note: "data disk missing: \(disks.places.abridged())")
+    guard !disks.mountPoints.isEmpty else { return }
+    add(
+      "missingMounts", .strings(disks.mountPoints), note: "data disk missing: \(disks.mountPoints.abridged())"
+    )
     report.merge(disks.report())
   }
 
@@ -168,8 +170,8 @@ struct NodeOverview {
     add(
       "lostSettings", .array(settings.map(\.json)),
       note: "sysctl differs: \(Set(settings.map(\.key)).sorted().abridged())")
-    let again: String = suggestions.run(
-      "sysctl -p /" + BundleManifest.HostChanges.kernelSettings, on: node.name.description)
+    let again: String = suggestions.command(
+      running: "sysctl -p /" + BundleManifest.HostChanges.kernelSettings, on: node.name.description)
     for setting in settings {
       report.merge(
         node.finding(
@@ -186,7 +188,7 @@ struct NodeOverview {
     report.merge(
       node.finding(
         ActivationRules.failingUnit, message: "has failing units: \(units.abridged())",
-        help: "run `\(suggestions.logs(of: first, on: node.name.description))`"))
+        help: "run `\(suggestions.logsCommand(for: first, on: node.name.description))`"))
   }
 
   private mutating func describeHealth(_ status: NodeStatus) {
@@ -224,12 +226,12 @@ struct NodeOverview {
         node.release?.isActive(in: status) == true
         ? suggestions.command(.deploy)
         : node.services(withUnits: [unit]).min().map {
-          suggestions.restart($0.description, on: node.name.description)
+          suggestions.restartCommand(for: $0.description, on: node.name.description)
         }
       report.merge(
         node.finding(
           RolloutRules.unhealthy, message: "is not ready: \(unit)\(reason)",
-          help: "run `\(suggestions.logs(of: unit, on: node.name.description))`"
+          help: "run `\(suggestions.logsCommand(for: unit, on: node.name.description))`"
             + (start.map { "; `\($0)` starts it again" } ?? "")))
     }
   }

@@ -20,7 +20,7 @@ struct StoreComparison {
     let failure = nodes.loadSecrets(from: chosen.readContents(of: fleet.secrets))
     keys = fleet.model.hasOwnFlake ? nil : try? CheckoutKeys(fleet.secrets)
     report =
-      keys?.findings(nodes, snapshot: snapshot, suggestions: fleet.suggestions, severity: .warning)
+      keys?.trustFindings(for: nodes, snapshot: snapshot, suggestions: fleet.suggestions, severity: .warning)
       ?? Report()
     guard let failure else { return }
     let isLocked = if case .locked = failure { true } else { false }
@@ -50,9 +50,9 @@ struct SecretOverview {
     let unread = node.secrets.files.filter { $0.stored != nil && ($0.bytes == nil || isTrusted == false) }
     add("secretsNotCompared", unread, note: "secrets not compared: \(unread.names.count)")
     if isTrusted != false {
-      let history = node.secretHistory(answer)
-      let changed = node.secrets.files(at: node.secrets.changed(on: answer))
-      let stale = changed.filter { history?.hasLeft($0) == true }
+      let history = node.secretHistory(from: answer)
+      let changed = node.secrets.files(at: node.secrets.changedPaths(given: answer))
+      let stale = changed.filter { history?.hasReplacedValue(of: $0) == true }
       let due = changed.filter { $0.stored != nil || $0.source == nil }.count - stale.count
       add("changedSecrets", changed, note: due > 0 ? "secrets to deploy: \(due)" : nil)
       add("staleSecrets", stale, note: "stale in this secret store: \(stale.names.abridged())")
@@ -75,7 +75,7 @@ struct SecretOverview {
     }
     let removed: RemovedSecrets = RemovedSecrets(on: node, answer: answer, store: fleet.secrets)
     if !removed.isEmpty {
-      let names: [String] = removed.dueNames + removed.waitingNames
+      let names: [String] = removed.deletableNames + removed.retainedNames
       members.append(.init("removedSecrets", .strings(names)))
       notes.append("still has the removed \(names.abridged())")
     }
@@ -106,7 +106,7 @@ struct SecretOverview {
       if case .authority(let name) = file.role {
         renewal = suggestions.command(.secrets, "--rotate", name.description, "--step", "trust")
       } else if let name = file.declaration?.name {
-        renewal = file.supply(on: node.name, of: fleet.model, suggestions: suggestions)
+        renewal = file.supplyCommand(for: node.name, in: fleet.model, suggestions: suggestions)
         let date = CalendarDate(daysSince1970: end / 86_400).text
         notes.append("\(name) ends \(date)")
         dates.append(.init(name.description, .string(date)))

@@ -67,7 +67,9 @@ struct SpaceOverview {
       node.finding(HostRules.noRoom, message: "may fail to write: the file system at \(text)", help: help))
   }
 
-  private func there(_ command: String) -> String { suggestions.run(command, on: node.name.description) }
+  private func there(_ command: String) -> String {
+    suggestions.command(running: command, on: node.name.description)
+  }
 
   private var repairHelp: String {
     "run `\(there("journalctl -k -n 30"))` to look for errors of the disk, then repair it and mount it again"

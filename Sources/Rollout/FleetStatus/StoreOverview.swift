@@ -20,7 +20,8 @@ struct StoreOverview {
     do {
       let former = try Operators(of: store).former
       report.merge(try Exposures(of: store, for: secrets).report)
-      report.merge(try KeyHandover(of: nodes, snapshot: snapshot, fleet: fleet).warnings(fleet.suggestions))
+      report.merge(
+        try KeyHandover(of: nodes, snapshot: snapshot, fleet: fleet).warnings(suggestions: fleet.suggestions))
       for node in nodes where !former.isEmpty {
         if let answer = snapshot[node.name] { add(node, answer: answer, suggestions: fleet.suggestions) }
       }
@@ -39,7 +40,7 @@ struct StoreOverview {
   ) {
     let gone: Set<String> = Set(answer.history.origin?.logins ?? []).subtracting(
       node.loginKeys.map(\.fingerprint))
-    let replaced: [String] = node.secrets.files(at: node.secrets.changed(on: answer)).filter {
+    let replaced: [String] = node.secrets.files(at: node.secrets.changedPaths(given: answer)).filter {
       $0.stored?.isPrivate == true && answer.secrets[$0.path] != nil && $0.declaration != nil
     }.names
     let texts: [String?] = [

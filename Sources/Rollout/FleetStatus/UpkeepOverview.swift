@@ -36,7 +36,7 @@ struct UpkeepOverview {
         node.finding(
           StackRules.outdated,
           message: "runs \(service) with a program or library that has been deleted or replaced",
-          help: "run `\(suggestions.restart(service.description)) --yes`"))
+          help: "run `\(suggestions.restartCommand(for: service.description)) --yes`"))
     }
     var rows: [JSONValue] = []
     for service in node.profile.services {
@@ -79,16 +79,18 @@ struct UpkeepOverview {
       report.merge(
         node.finding(
           StackRules.failedSchedule, message: "has failed in a manual run of the task \(task)",
-          help: "fix the cause, then run `\(suggestions.run(task: task, on: node.name.description))` again"))
+          help:
+            "fix the cause, then run `\(suggestions.command(runningTask: task, on: node.name.description))` again"
+        ))
     } else if run.result == .failed {
       let there = { (command: String) in
-        suggestions.run("\(command) \(unit).service", on: node.name.description)
+        suggestions.command(running: "\(command) \(unit).service", on: node.name.description)
       }
       report.merge(
         node.finding(
           StackRules.failedSchedule, message: "has failed in the scheduled task \(task)",
           help:
-            "run `\(suggestions.logs(of: unit + ".service", on: node.name.description))`, and `\(there("systemctl start"))` once it is fixed"
+            "run `\(suggestions.logsCommand(for: unit + ".service", on: node.name.description))`, and `\(there("systemctl start"))` once it is fixed"
         ))
     }
     return .object([

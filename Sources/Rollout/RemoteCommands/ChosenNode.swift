@@ -5,26 +5,29 @@ internal import Host
 internal import NodeConnections
 
 /// A running node that an operator has named, with the connections of its fleet.
-public struct ChosenNode: Sendable {
+public struct SelectedNode: Sendable {
   /// `NODE`, or `FLEET/NODE` among nodes of several fleets.
   public let label: String
   let node: FleetNode
   let shell: NodeShell
   let suggestions: CommandSuggestions
   /// Whether it was named itself, and not by its fleet.
-  let isNamed: Bool
+  let isSelectedByName: Bool
 
   /// - Parameter isAmongFleets: Whether nodes of other fleets are chosen, too.
-  public init(_ name: Name, of fleet: ConnectedFleet, isNamed: Bool, isAmongFleets: Bool)
+  public init(
+    _ name: Name, of fleet: ConnectedFleet, isSelectedByName isNamed: Bool,
+    includesFleetInLabel isAmongFleets: Bool
+  )
     throws
   {
     node = try fleet.node(named: name.description)
     label = isAmongFleets ? node.identity : name.description
-    (shell, suggestions, self.isNamed) = (fleet.shell, fleet.suggestions, isNamed)
+    (shell, suggestions, self.isSelectedByName) = (fleet.shell, fleet.suggestions, isNamed)
   }
 
   /// For commands whose messages lose their secrets on the node.
-  func blankingShell() async throws(ConnectionFailure) -> NodeShell {
+  func makeRedactingShell() async throws(ConnectionFailure) -> NodeShell {
     try await shell.able(toBlankOn: node.host) { (try? node.loadInstaller()) ?? [] }
   }
 
@@ -39,9 +42,11 @@ public struct ChosenNode: Sendable {
   }
 }
 
-extension [ChosenNode] {
+extension [SelectedNode] {
   /// Does something on all of them at once: none waits for another one's end, which a command need not have.
-  func each<Value: Sendable>(_ body: @escaping @Sendable (Int, ChosenNode) async -> Value) async -> [Value] {
+  func mapAllAtOnce<Value: Sendable>(_ body: @escaping @Sendable (Int, SelectedNode) async -> Value) async
+    -> [Value]
+  {
     HostMachine.allowManyFiles()
     return await [Int](indices).sideBySide { await body($0, self[$0]) }
   }

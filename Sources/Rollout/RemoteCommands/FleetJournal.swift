@@ -11,11 +11,11 @@ internal import Synchronization
 /// The journals of running nodes, as one.
 public final class FleetJournal: Sendable {
   /// Which entries are wanted.
-  public struct Choice: Sendable {
+  public struct Options: Sendable {
     /// A service of the profiles, or a unit with its suffix; `nil` for all services of each node.
-    public var subject: String?
+    public var serviceOrUnit: String?
     /// Only the last ones of each node.
-    public var lines: Int?
+    public var lineLimit: Int?
     /// A time as journalctl(1) reads it, in UTC.
     public var since: String?
     /// Whether new ones follow until the operator ends it.
@@ -42,27 +42,27 @@ public final class FleetJournal: Sendable {
   /// A node that is this far ahead of the others is not read further.
   private static let lead = 20_000
 
-  private let nodes: [ChosenNode]
-  private let choice: Choice
+  private let nodes: [SelectedNode]
+  private let choice: Options
   private let reader: Reader
   private let state: Mutex<State>
   private let isBroken = Atomic(false)
 
   /// - Parameter chosen: Of a fleet, only nodes with the service are asked.
-  public init(of chosen: [ChosenNode], _ choice: Choice, reader: @escaping Reader) throws {
-    let nodes = chosen.filter { Self.units(of: $0.node, choice.subject) != nil }
+  public init(of chosen: [SelectedNode], options choice: Options, onEntries reader: @escaping Reader) throws {
+    let nodes = chosen.filter { Self.units(of: $0.node, choice.serviceOrUnit) != nil }
     if let lacking = chosen.first(where: {
-      ($0.isNamed || nodes.isEmpty) && Self.units(of: $0.node, choice.subject) == nil
+      ($0.isSelectedByName || nodes.isEmpty) && Self.units(of: $0.node, choice.serviceOrUnit) == nil
     }) {
       let names = lacking.node.services.map(\.name)
       throw CommandFailure(
-        status: .findings, message: "\(lacking.label) has no service \(choice.subject ?? "")",
+        status: .findings, message: "\(lacking.label) has no service \(choice.serviceOrUnit ?? "")",
         help: (names.isEmpty ? "name" : "use one of \(names.listed), or name")
           + " a unit with its suffix, such as ssh.service")
     }
     (self.nodes, self.choice, self.reader) = (nodes, choice, reader)
     let merge = JournalMerge(
-      nodes: nodes.count, patience: choice.follows ? HostClock.milliseconds + 5000 : .max)
+      nodeCount: nodes.count, connectionDeadline: choice.follows ? HostClock.milliseconds + 5000 : .max)
     state = Mutex(
       State(
         merge: merge, buffers: nodes.map { _ in LineBuffer() }, times: nodes.map { _ in 0 },
@@ -87,14 +87,14 @@ public final class FleetJournal: Sendable {
   ///
   /// - Parameter tell: Takes the findings of a node as soon as it fails.
   /// - Returns: The findings of all nodes.
-  public func read(tell: @escaping @Sendable (Report) -> Void) async throws -> Report {
+  public func read(onNodeFailure tell: @escaping @Sendable (Report) -> Void) async throws -> Report {
     let clock = Task {
       while (try? await Task.sleep(for: .milliseconds(50))) != nil { self.change { _ in } }
     }
-    let reports = await nodes.each { index, _ in
+    let reports = await nodes.mapAllAtOnce { index, _ in
       let report = await self.read(index)
       if report.hasErrors { tell(report) }
-      self.change { $0.merge.end(index) }
+      self.change { $0.merge.markEnded(node: index) }
       return report
     }
     clock.cancel()
@@ -115,16 +115,17 @@ public final class FleetJournal: Sendable {
     attendance.isOver = { self.isOver }
     attendance.reader = { piece, stream in self.take(piece, of: stream, from: index) }
     var query = JournalQuery()
-    (query.lines, query.since, query.follows) = (choice.lines, choice.since, choice.follows)
+    (query.lines, query.since, query.follows) = (choice.lineLimit, choice.since, choice.follows)
     query.showsSecrets = choice.showsSecrets
     do throws(ConnectionFailure) {
-      let shell: NodeShell = choice.showsSecrets ? chosen.shell : try await chosen.blankingShell()
+      let shell: NodeShell = choice.showsSecrets ? chosen.shell : try await chosen.makeRedactingShell()
       let result = try await shell.attended(attendance).showJournal(
-        query, units: Self.units(of: node, choice.subject) ?? [], on: node.host)
+        query, units: Self.units(of: node, choice.serviceOrUnit) ?? [], on: node.host)
       guard result.status != 0 else { return Report() }
       let said = String(decoding: state.withLock { $0.errors[index] }, as: UTF8.self)
       let reason =
-        PlainText.of(said).split(separator: "\n").last.map(String.init) ?? "exit status \(result.status)"
+        PlainText.sanitized(said).split(separator: "\n").last.map(String.init)
+        ?? "exit status \(result.status)"
       return node.finding(RolloutRules.task, message: "failed in journalctl: \(reason)", help: nil)
     } catch {
       return error == .interrupted ? Report() : node.finding(for: error, suggestions: chosen.suggestions)
@@ -137,17 +138,19 @@ public final class FleetJournal: Sendable {
       return state.withLock { $0.errors[index] = ($0.errors[index] + piece).suffix(4096) }
     }
     change { state in
-      for line in state.buffers[index].lines(adding: piece) {
+      for line in state.buffers[index].takeLines(afterAppending: piece) {
         guard !line.isEmpty else {
-          state.merge.catchUp(index)
+          state.merge.markCaughtUp(node: index)
           continue
         }
-        let entry = JournalEntry(line, node: nodes[index].label, after: state.times[index])
+        let entry = JournalEntry(line, node: nodes[index].label, previousTime: state.times[index])
         state.times[index] = entry.microseconds
-        state.merge.add(entry, of: index, at: HostClock.milliseconds)
+        state.merge.add(entry, fromNode: index, at: HostClock.milliseconds)
       }
     }
-    while state.withLock({ $0.merge.waiting(of: index) }) > Self.lead, !isOver, !HostInterruption.isWanted {
+    while state.withLock({ $0.merge.pendingCount(ofNode: index) }) > Self.lead, !isOver,
+      !HostInterruption.isWanted
+    {
       HostMachine.pause(milliseconds: 20)
     }
   }
@@ -156,7 +159,7 @@ public final class FleetJournal: Sendable {
   private func change(_ body: (inout State) -> Void) {
     state.withLock { state in
       body(&state)
-      let entries = state.merge.due(at: HostClock.milliseconds)
+      let entries = state.merge.removeDueEntries(at: HostClock.milliseconds)
       guard !entries.isEmpty, state.failure == nil else { return }
       do { try reader(entries) } catch {
         state.failure = error

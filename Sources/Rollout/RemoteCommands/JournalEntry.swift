@@ -15,14 +15,15 @@ public struct JournalEntry: Hashable, Sendable {
   private let priority: Int?
 
   /// Reads a line of `journalctl --output=json`. Any other line is a message of its own, at the time of the one before.
-  init(_ line: [UInt8], node: String, after former: Int) {
+  init(_ line: [UInt8], node: String, previousTime former: Int) {
     let json = try? JSONReader.parse(line, limits: Self.limits)
-    let field = { (name: String) in json?[name].flatMap(Self.text).map(PlainText.of) }
+    let field = { (name: String) in json?[name].flatMap(Self.text).map(PlainText.sanitized) }
     let word = { (name: String) in field(name).map { String($0.filter { !$0.isNewline }) } }
     let time = field("__REALTIME_TIMESTAMP").flatMap { Int($0) }.flatMap { $0 >= 0 ? $0 : nil }
     self.node = node
     microseconds = time ?? former
-    message = time == nil ? PlainText.of(String(decoding: line, as: UTF8.self)) : field("MESSAGE") ?? ""
+    message =
+      time == nil ? PlainText.sanitized(String(decoding: line, as: UTF8.self)) : field("MESSAGE") ?? ""
     program = word("SYSLOG_IDENTIFIER") ?? word("_COMM")
     // systemd writes about a unit from its own.
     unit = (field("_PID") == "1" ? word("UNIT") : nil) ?? word("_SYSTEMD_UNIT")
@@ -43,7 +44,7 @@ public struct JournalEntry: Hashable, Sendable {
   /// For people. Each line of the message has the node's name, so that none can pass for another node's.
   ///
   /// - Parameter width: That of the longest name.
-  public func text(width: Int) -> String {
+  public func text(nameWidth width: Int) -> String {
     let name = node + String(repeating: " ", count: max(0, width - node.count))
     let start = "\(second) \(name) \(program.map { $0 + ": " } ?? "")"
     var lines = message.unicodeScalars.split(separator: "\n", omittingEmptySubsequences: false)
@@ -52,7 +53,7 @@ public struct JournalEntry: Hashable, Sendable {
   }
 
   /// For programs.
-  public var value: JSONValue {
+  public var json: JSONValue {
     let fraction = String(1_000_000 + microseconds % 1_000_000).dropFirst()
     return .object([
       "time": .string("\(second.dropLast()).\(fraction)Z"), "node": .string(node),

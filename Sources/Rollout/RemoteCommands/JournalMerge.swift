@@ -18,26 +18,26 @@ struct JournalMerge {
   private let patience: Int
 
   /// - Parameter patience: Until when the others wait for a node that has sent nothing.
-  init(nodes: Int, patience: Int) {
+  init(nodeCount nodes: Int, connectionDeadline patience: Int) {
     self.nodes = Array(repeating: Node(), count: nodes)
     self.patience = patience
   }
 
   /// How many entries of a node are not due yet.
-  func waiting(of node: Int) -> Int { nodes[node].queue.count }
+  func pendingCount(ofNode node: Int) -> Int { nodes[node].queue.count }
 
-  mutating func add(_ entry: JournalEntry, of node: Int, at now: Int) {
+  mutating func add(_ entry: JournalEntry, fromNode node: Int, at now: Int) {
     if nodes[node].phase == .connecting { nodes[node].phase = .sendingOld }
     nodes[node].queue.append((entry, now))
   }
 
   /// The node has sent all that was there.
-  mutating func catchUp(_ node: Int) { nodes[node].phase = .following }
+  mutating func markCaughtUp(node: Int) { nodes[node].phase = .following }
 
-  mutating func end(_ node: Int) { nodes[node].phase = .ended }
+  mutating func markEnded(node: Int) { nodes[node].phase = .ended }
 
   /// Takes those that are due.
-  mutating func due(at now: Int) -> [JournalEntry] {
+  mutating func removeDueEntries(at now: Int) -> [JournalEntry] {
     var entries: [JournalEntry] = []
     while let (index, arrival) = earliest, !nodes.contains(where: { isAwaited($0, since: arrival, at: now) })
     {

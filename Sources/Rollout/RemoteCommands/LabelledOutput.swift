@@ -14,14 +14,14 @@ final class LabelledOutput: Sendable {
   }
 
   /// Why a stream took no more.
-  var failure: HostError? { firstFailure.withLock { $0 } }
+  var writeError: HostError? { firstFailure.withLock { $0 } }
 
-  func take(_ piece: [UInt8], of stream: HostStream, from node: Int) throws(HostError) {
-    try write(stream, of: node) { $0.lines(adding: piece) }
+  func write(_ piece: [UInt8], to stream: HostStream, fromNode node: Int) throws(HostError) {
+    try write(stream, of: node) { $0.takeLines(afterAppending: piece) }
   }
 
-  func end(_ node: Int) throws(HostError) {
-    for stream in [HostStream.standardOutput, .standardError] { try write(stream, of: node) { $0.end() } }
+  func flush(node: Int) throws(HostError) {
+    for stream in [HostStream.standardOutput, .standardError] { try write(stream, of: node) { $0.flush() } }
   }
 
   private func write(_ stream: HostStream, of node: Int, _ lines: (inout LineBuffer) -> [[UInt8]])

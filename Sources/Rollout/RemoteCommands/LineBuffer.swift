@@ -6,7 +6,7 @@ struct LineBuffer {
   private var open: [UInt8] = []
 
   /// The lines that this piece completes, without their ends.
-  mutating func lines(adding piece: [UInt8]) -> [[UInt8]] {
+  mutating func takeLines(afterAppending piece: [UInt8]) -> [[UInt8]] {
     var lines: [[UInt8]] = []
     var rest = piece[...]
     while let end = rest.firstIndex(of: 10) {
@@ -15,11 +15,11 @@ struct LineBuffer {
       rest = rest[(end + 1)...]
     }
     open += rest
-    return open.count > Self.limit ? lines + end() : lines
+    return open.count > Self.limit ? lines + flush() : lines
   }
 
   /// The last line, if it had no end.
-  mutating func end() -> [[UInt8]] {
+  mutating func flush() -> [[UInt8]] {
     defer { open = [] }
     return open.isEmpty ? [] : [open]
   }

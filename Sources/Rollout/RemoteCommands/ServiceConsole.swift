@@ -26,15 +26,16 @@ public struct ServiceConsole: Sendable {
   }
 
   /// The result is the command's exit status.
-  public func run(on chosen: ChosenNode, tell: (String) -> Void) async throws -> Checked<
+  public func run(on chosen: SelectedNode, log tell: (String) -> Void) async throws -> Checked<
     Int32
   > {
     let node: FleetNode = chosen.node
     let task: NodeTask = try task(of: node, tell: tell)
     do throws(ConnectionFailure) {
-      let identity: Report = node.identityFindings(try await chosen.shell.ask(node.host, .identity))
+      let identity: Report = node.identityFindings(for: try await chosen.shell.ask(node.host, .identity))
       guard !identity.hasErrors else { return Checked(nil, identity) }
-      return Checked(try await task.attend(command, on: node.host, shell: try await chosen.blankingShell()))
+      return Checked(
+        try await task.runInteractively(command, on: node.host, shell: try await chosen.makeRedactingShell()))
     } catch {
       if case .local(let cause) = error { throw cause }
       return error == .interrupted

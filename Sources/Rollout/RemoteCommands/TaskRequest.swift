@@ -27,10 +27,10 @@ public enum TaskRequest: Sendable {
   /// Runs it on all nodes at once, each with this program's standard input. Of a fleet, only nodes with the task run it.
   ///
   /// - Returns: For each node, a result if it reached its end.
-  public func run(on chosen: [ChosenNode], output: Output) async throws
+  public func run(on chosen: [SelectedNode], output: Output) async throws
     -> [(label: String, ran: Checked<HostProgram.Result>)]
   {
-    let having = chosen.filter { $0.isNamed || isOffered(by: $0.node) }
+    let having = chosen.filter { $0.isSelectedByName || isOffered(by: $0.node) }
     let nodes = having.isEmpty ? chosen : having
     let tasks = try nodes.map { chosen in try task(of: chosen.node) }
     // Reading a terminal would stop a job in the background.
@@ -38,45 +38,46 @@ public enum TaskRequest: Sendable {
     HostMachine.allowManyFiles()
     let copies = hasInput && nodes.count > 1 ? try HostInputCopy.make(nodes.count) : []
     let labelled = LabelledOutput(labels: nodes.map(\.label))
-    let results = await nodes.each { index, chosen -> Result<Checked<HostProgram.Result>, HostError> in
+    let results = await nodes.mapAllAtOnce {
+      index, chosen -> Result<Checked<HostProgram.Result>, HostError> in
       var attendance = NodeShell.Attendance()
       if hasInput { attendance.input = copies.isEmpty ? .standardInput : .copy(copies[index]) }
-      attendance.isOver = { labelled.failure != nil }
+      attendance.isOver = { labelled.writeError != nil }
       switch output {
       case .unchanged:
         attendance.reader = { piece, stream throws(HostError) in try HostStream.write(piece, to: stream) }
       case .labelled:
         attendance.reader = { piece, stream throws(HostError) in
-          try labelled.take(piece, of: stream, from: index)
+          try labelled.write(piece, to: stream, fromNode: index)
         }
       case .collected: break
       }
       defer { if !copies.isEmpty { copies[index].close() } }
       do throws(HostError) {
         let ran = try await run(tasks[index], on: chosen, attendance)
-        try labelled.end(index)
+        try labelled.flush(node: index)
         return .success(ran)
       } catch {
         return .failure(error)
       }
     }
     // It has stopped all nodes, perhaps before the one that met it could say so.
-    if let failure = labelled.failure { throw failure }
+    if let failure = labelled.writeError { throw failure }
     return try zip(nodes, results).map { chosen, result in
       (chosen.label, try result.get())
     }
   }
 
-  private func run(_ task: NodeTask?, on chosen: ChosenNode, _ attendance: NodeShell.Attendance)
+  private func run(_ task: NodeTask?, on chosen: SelectedNode, _ attendance: NodeShell.Attendance)
     async throws(HostError) -> Checked<HostProgram.Result>
   {
     let node = chosen.node
     let result: HostProgram.Result
     do throws(ConnectionFailure) {
       let answer: NodeAnswer = try await chosen.shell.ask(node.host, .identity)
-      let identity = node.identityFindings(answer)
+      let identity = node.identityFindings(for: answer)
       guard !identity.hasErrors else { return Checked(nil, identity) }
-      let shell = try await chosen.blankingShell().attended(attendance)
+      let shell = try await chosen.makeRedactingShell().attended(attendance)
       if let task {
         result = try await task.run(arguments: words, relaying: .errors, on: node.host, shell: shell)
         // With arguments, it may have done something else than its timer would.
@@ -117,7 +118,7 @@ public enum TaskRequest: Sendable {
   private func task(of node: FleetNode) throws -> NodeTask? {
     guard case .task(let word, _) = self else { return nil }
     let found = node.tasks(named: word)
-    if found.count == 1, found[0].declared.trigger == .restore {
+    if found.count == 1, found[0].declaration.trigger == .restore {
       throw CommandFailure(
         status: .findings, message: "task \(found[0].name) is a restore, and would overwrite the data in use",
         help:
@@ -144,12 +145,12 @@ public enum TaskRequest: Sendable {
 extension FleetNode {
   /// The script that notes how a run has ended; `nil` for a task without a schedule.
   fileprivate func stampingScript(of task: NodeTask, hasFailed: Bool) -> String? {
-    guard task.declared.schedule != nil else { return nil }
+    guard task.declaration.schedule != nil else { return nil }
     let service: Service? = services.first { $0.tasks.contains { $0.name == task.name } }
-    return service?.profile.stampingScript(of: task.declared, on: profile, hasFailed: hasFailed)
+    return service?.profile.stampingScript(of: task.declaration, on: profile, hasFailed: hasFailed)
   }
 
   fileprivate func tasks(named word: String) -> [NodeTask] {
-    tasks.filter { $0.name == word || $0.declared.name.description == word }
+    tasks.filter { $0.name == word || $0.declaration.name.description == word }
   }
 }

@@ -10,21 +10,22 @@ extension Session {
   /// - Parameter words: What follows the verb of this command.
   nonisolated(nonsending) func withChosenNodes(
     of selection: FleetSelection, words: [String],
-    _ work: nonisolated(nonsending) ([ChosenNode]) async throws -> Report
+    _ work: nonisolated(nonsending) ([SelectedNode]) async throws -> Report
   ) async throws -> Report {
     guard !selection.report.hasErrors else { return selection.report.errors }
     return try await adding(selection.parts, from: 0, to: [], words: words, work)
   }
 
   private nonisolated(nonsending) func adding(
-    _ parts: [FleetSelection.Part], from index: Int, to chosen: [ChosenNode], words: [String],
-    _ work: nonisolated(nonsending) ([ChosenNode]) async throws -> Report
+    _ parts: [FleetSelection.Part], from index: Int, to chosen: [SelectedNode], words: [String],
+    _ work: nonisolated(nonsending) ([SelectedNode]) async throws -> Report
   ) async throws -> Report {
     guard index < parts.count else { return try await work(chosen) }
     let part = parts[index]
     return try await withReachableNodes(of: part, words: words) { fleet, reachable in
       let nodes = try reachable.map { name in
-        try ChosenNode(name, of: fleet, isNamed: part.isByName, isAmongFleets: parts.count > 1)
+        try SelectedNode(
+          name, of: fleet, isSelectedByName: part.isByName, includesFleetInLabel: parts.count > 1)
       }
       return try await adding(parts, from: index + 1, to: chosen + nodes, words: words, work)
     }

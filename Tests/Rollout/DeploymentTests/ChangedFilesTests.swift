@@ -36,6 +36,6 @@ struct ChangedFilesTests {
   @Test(arguments: [2, 5, 20, 21, 400])
   func `the list is bounded however wide the tree is`(width: Int) {
     let paths = (0..<2000).map { "\($0 % width)/\($0 / width % width)/\($0)" }
-    #expect(ChangedFiles([plan(changed: paths)]).lines.count <= ChangedFiles.limit + 1)
+    #expect(ChangedFiles([plan(changed: paths)]).lines.count <= ChangedFiles.lineLimit + 1)
   }
 }

@@ -9,10 +9,12 @@ import Testing
     ("armv6l-linux", "armv7l", true), ("x86_64-linux", "aarch64", false), ("aarch64-linux", "armv7l", false),
   ])
   func `a platform of Nix is compared with what uname says`(platform: String, machine: String, fits: Bool) {
-    #expect((OwnFlakeCheck.family(platform) == OwnFlakeCheck.family(machine)) == fits)
+    #expect(
+      (OwnFlakeCheck.processorFamily(of: platform) == OwnFlakeCheck.processorFamily(of: machine)) == fits)
   }
 
   @Test func `only a chosen host name identifies a machine`() {
-    #expect(["Web.example.org", "nixos", "", nil].map(OwnFlakeCheck.label) == ["web", nil, nil, nil])
+    #expect(
+      ["Web.example.org", "nixos", "", nil].map(OwnFlakeCheck.shortHostName) == ["web", nil, nil, nil])
   }
 }

@@ -16,8 +16,8 @@ struct RolloutHookTests {
     try HostFile.write(Array("#!/bin/sh\n\(script)\n".utf8), to: folder + "/a=b", mode: 0o755)
     var hook = RolloutHook(
       Sourced("a=b", .standard("hook")), arguments: ["$HOME *"], in: folder, of: try #require(Name("shop")))
-    hook.seconds = seconds
-    #expect(hook.report.diagnostics == [])
+    hook.timeoutSeconds = seconds
+    #expect(hook.executableFindings.diagnostics == [])
     try check(
       await hook.run(with: .string("done"), progress: ProgressLog(isTerminal: false) { _ in }), folder)
   }

@@ -8,7 +8,7 @@ struct SandboxSuspectTests {
   private func suspect(_ line: String, preset: String = "network-daemon") throws -> SandboxSuspect? {
     let directives = Hardening.directives(of: try #require(Hardening.preset(named: preset)))
     return SandboxSuspect(
-      ServiceSandbox(try #require(Name("web")), directives: directives),
+      sandbox: ServiceSandbox(service: try #require(Name("web")), directives: directives),
       journal: ["starting", line, "exiting"])
   }
 

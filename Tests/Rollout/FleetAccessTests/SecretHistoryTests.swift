@@ -12,7 +12,7 @@ struct SecretHistoryTests {
   /// Each look is another run's, which has only the record.
   private mutating func find(_ found: [String: SecretHistory.File], isFinal: Bool = true) throws {
     history = try #require(SecretHistory(text: history.text))
-    history.observe(found, isFinal: isFinal, hasLeftovers: true)
+    history.reconcile(with: found, isFinal: isFinal, hasLeftovers: true)
   }
 
   private mutating func deliver(_ values: UInt8...) throws {
@@ -22,8 +22,8 @@ struct SecretHistoryTests {
     }
   }
 
-  private var left: [UInt8] { (1...9).filter { history.hasLeft([$0], of: "keys/admin") } }
-  private var kept: [UInt8] { (1...9).filter { history.kept.contains(history.mark(of: [$0])) } }
+  private var left: [UInt8] { (1...9).filter { history.hasReplaced([$0], of: "keys/admin") } }
+  private var kept: [UInt8] { (1...9).filter { history.retainedMarks.contains(history.mark(of: [$0])) } }
 
   @Test mutating func `all replaced values are left, and the last one is kept`() throws {
     try find(files(1))

@@ -12,12 +12,12 @@ struct ActivationCheck {
 
   var report: Report {
     plan.orderedSteps.reduce(into: Report()) { report, step in
-      report.merge(findings(of: step))
-      report.merge(doubts(about: step.node))
+      report.merge(activationFindings(of: step))
+      report.merge(healthCheckFindings(of: step.node))
     }
   }
 
-  private func findings(of step: DeploymentStep) -> Report {
+  private func activationFindings(of step: DeploymentStep) -> Report {
     let node = step.node
     if step.changesSystem, let status = step.answer?.status, status.isOnTrial {
       return node.finding(
@@ -47,7 +47,7 @@ struct ActivationCheck {
   }
 
   /// A check of an existing unit may be wrong, or made for the next system. Its node may then well be a working voter.
-  private func doubts(about node: FleetNode) -> Report {
+  private func healthCheckFindings(of node: FleetNode) -> Report {
     guard let snapshot = plan.snapshot, let status = snapshot[node.name]?.status,
       let service = status.services.first(where: { status.doubted.contains($0.unit) })
     else { return Report() }

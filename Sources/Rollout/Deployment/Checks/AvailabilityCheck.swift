@@ -81,7 +81,7 @@ struct AvailabilityCheck {
     } else if shortfall.unnamed > 0 {
       (
         "\(need), as its nodes count \(shortfall.unnamed) more than the profile names",
-        "restore their profiles and run `\(suggestions.remove("NODE"))` for each; if they have left "
+        "restore their profiles and run `\(suggestions.removeCommand(for: "NODE"))` for each; if they have left "
           + "the cluster, run `\(suggestions.retry) --interrupt \(shortfall.group)`"
       )
     } else if down.isEmpty {

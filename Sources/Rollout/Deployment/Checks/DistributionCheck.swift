@@ -51,7 +51,8 @@ struct DistributionCheck {
     guard step.node.profile.hasNetworkFiles.value, let files = step.answer?.networkFiles, !files.isEmpty
     else { return Report() }
     // netplan starts systemd-networkd only while it has interfaces for it.
-    let enable: String = suggestions.run("systemctl enable systemd-networkd", on: step.node.name.description)
+    let enable: String = suggestions.command(
+      running: "systemctl enable systemd-networkd", on: step.node.name.description)
     return step.node.finding(
       HostRules.otherNetworkTool,
       message: "has `networkd: true`, but also configures its network in \(terminalSafe(files.abridged()))",

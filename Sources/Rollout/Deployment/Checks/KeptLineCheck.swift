@@ -13,7 +13,7 @@ struct KeptLineCheck {
   var report: Report {
     var report: Report = Report()
     let chosen: [FleetNode] = plan.nodes.filter { plan.options.nodes.contains($0.name) }
-    let used: [String] = chosen.flatMap(plan.options.overwrittenLines)
+    let used: [String] = chosen.flatMap(plan.options.overwrittenLinePrefixes)
     for beginning in plan.options.overwrittenLinePrefixes where !used.contains(beginning) {
       let known: Set<String> = Set(
         chosen.flatMap(\.profile.services).flatMap(\.files).flatMap(\.keep).map(\.value))

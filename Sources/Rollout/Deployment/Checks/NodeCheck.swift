@@ -32,8 +32,8 @@ struct NodeCheck {
 
   /// Reports problems with the machine of a selected node, whether or not the node changes.
   private func hostFindings(of node: FleetNode, answer: NodeAnswer) -> Report {
-    var report = node.departureFindings(answer, suggestions: suggestions)
-    report.merge(node.systemFindings(answer, suggestions: suggestions))
+    var report = node.departureFindings(for: answer, suggestions: suggestions)
+    report.merge(node.distributionFindings(for: answer, suggestions: suggestions))
     if plan.options.goal == .release { report.merge(UfwCheck(node: node, answer: answer).report) }
     return report
   }
@@ -78,8 +78,8 @@ struct NodeCheck {
         && (failure.isSilence || failure.fault != nil || isUnpinned)
         ? Report() : node.finding(for: failure, suggestions: suggestions)
     case .success(let answer):
-      return node.leaseFindings(answer, run: runName, suggestions: suggestions)
-        ?? node.identityFindings(answer)
+      return node.leaseFindings(for: answer, run: runName, suggestions: suggestions)
+        ?? node.identityFindings(for: answer)
     }
   }
 
@@ -92,9 +92,9 @@ struct NodeCheck {
         RolloutRules.unsupported, message: "has no release to deploy",
         help: "add \(node.system.output.rawValue) to its outputs")
     }
-    let buildReport = node.driver.buildFindings(of: node, suggestions: suggestions)
+    let buildReport = node.driver.checkBuiltRelease(of: node, suggestions: suggestions)
     guard !buildReport.hasErrors || step.action == .secrets else { return buildReport }
-    guard node.release?.isSigned == false, node.secrets.missing(on: step.answer).isEmpty else {
+    guard node.release?.isSigned == false, node.secrets.missingFiles(given: step.answer).isEmpty else {
       return Report()
     }
     return node.finding(
@@ -128,11 +128,12 @@ struct NodeCheck {
     // The plan counts the voters itself, and knows which of them it repairs first. A bare machine gets its name later.
     var ignoredRules: [NodeRule?] = [.quorum, .edit] + (step.currentRelease == nil ? [.node] : [])
     // The step that comes first confirms what it has left unconfirmed itself.
-    if plan.keyHandover.untrusting.contains(node.name) { ignoredRules.append(.unconfirmed) }
-    for error in step.preview?.refusals ?? [] where !ignoredRules.contains(error.rule) {
+    if plan.keyHandover.nodesAwaitingTrust.contains(node.name) { ignoredRules.append(.unconfirmed) }
+    for error in step.bundlePreview?.refusals ?? [] where !ignoredRules.contains(error.rule) {
       report.merge(
         node.finding(
-          RolloutRules.refused, message: "refuses the release: \(error.text)", help: error.help(suggestions)))
+          RolloutRules.refused, message: "refuses the release: \(error.text)",
+          help: error.help(using: suggestions)))
     }
     return report
   }
@@ -168,7 +169,7 @@ struct NodeCheck {
           message: "would bootstrap \(group.name.value), which is already running",
           help:
             "set `formed: true` in fleet.yaml and \(suggestions.newReleaseAdvice); if \(node.name) was a member, run "
-            + "`\(suggestions.remove(node.name.description))` first")
+            + "`\(suggestions.removeCommand(for: node.name.description))` first")
       }
       if node.joinsCluster, group.leader.value == node.name {
         return node.finding(

@@ -41,7 +41,7 @@ public struct OutageCheck: Sendable {
     // A rollout counts on the voters that it does not restart.
     for node in voters {
       guard let answer = snapshot[node.name] else { continue }
-      report.merge(node.leaseFindings(answer, run: nil, suggestions: suggestions) ?? Report())
+      report.merge(node.leaseFindings(for: answer, run: nil, suggestions: suggestions) ?? Report())
     }
     return report
   }

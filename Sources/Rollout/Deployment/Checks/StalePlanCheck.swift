@@ -20,7 +20,7 @@ public struct StalePlanCheck: Sendable {
     return nodes.reduce(into: Report()) { report, node in
       if case .failure(let failure) = now.answers[node.name] {
         report.merge(node.finding(for: failure, suggestions: fleet.suggestions))
-      } else if let change = change(of: node, in: plan, before: before, now: now) {
+      } else if let change = describeChange(of: node, in: plan, from: before, to: now) {
         report.merge(
           node.finding(
             RolloutRules.held, message: "\(change) since the plan was made",
@@ -30,8 +30,8 @@ public struct StalePlanCheck: Sendable {
   }
 
   /// Describes how a node differs between two snapshots. Returns `nil` if its plan still holds.
-  private func change(
-    of node: FleetNode, in plan: DeploymentPlan, before: FleetSnapshot, now: FleetSnapshot
+  private func describeChange(
+    of node: FleetNode, in plan: DeploymentPlan, from before: FleetSnapshot, to now: FleetSnapshot
   )
     -> String?
   {

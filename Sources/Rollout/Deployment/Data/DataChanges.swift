@@ -12,41 +12,49 @@ struct DataChanges: Sendable {
     /// Whether the node's active release has it.
     let isInUse: Bool
 
-    var age: String { "last written at " + Timestamp(secondsSince1970: content.newest).text }
+    var lastWriteDescription: String { "last written at " + Timestamp(secondsSince1970: content.newest).text }
   }
 
   /// Those that the next release has, and the active one has not.
   var gained: [Directory] = []
   /// Those with data that no service of their node's profile has, also on nodes that do not change.
-  var left: [Directory] = []
+  var leftBehind: [Directory] = []
   /// Why it is not known what a node has.
-  var unknown: [Name: String] = [:]
+  var inspectionErrors: [Name: String] = [:]
   /// With the answers of the nodes that were asked only for this.
   var snapshot: FleetSnapshot = FleetSnapshot()
 
   /// Those that hold what another one leaves behind.
-  var copies: [Directory] { gained.filter { new in left.contains { new.content.isCopy(of: $0.content) } } }
+  var copies: [Directory] {
+    gained.filter { new in leftBehind.contains { new.content.isCopy(of: $0.content) } }
+  }
 
-  func left(on node: Name) -> [String] { left.filter { $0.node == node && $0.isInUse }.map(\.path) }
-  func empty(on node: Name) -> [String] { gained.filter { $0.node == node && isEmpty($0) }.map(\.path) }
-  func found(on node: Name) -> [Directory] { gained.filter { $0.node == node && !isEmpty($0) } }
+  func pathsLeftBehind(on node: Name) -> [String] {
+    leftBehind.filter { $0.node == node && $0.isInUse }.map(\.path)
+  }
+  func emptyGainedPaths(on node: Name) -> [String] {
+    gained.filter { $0.node == node && isEmpty($0) }.map(\.path)
+  }
+  func gainedDirectoriesWithData(on node: Name) -> [Directory] {
+    gained.filter { $0.node == node && !isEmpty($0) }
+  }
 
   /// What is left behind further inside is not where the service looks.
   func isEmpty(_ new: Directory) -> Bool {
-    let inner: [Directory] = left.filter {
+    let inner: [Directory] = leftBehind.filter {
       $0.node == new.node && $0.content.place.hasPrefix(new.content.place + "/")
     }
     return new.content.files <= inner.reduce(0) { $0 + $1.content.files }
   }
 
   /// The directories whose data a new one may be meant to have, the likeliest first.
-  func predecessors(of new: Directory) -> [Directory] {
-    let namesakes: [Directory] = left.filter { $0.path == new.path }.sorted {
+  func possibleSources(of new: Directory) -> [Directory] {
+    let namesakes: [Directory] = leftBehind.filter { $0.path == new.path }.sorted {
       $0.content.newest > $1.content.newest
     }
     guard isEmpty(new) else { return namesakes.prefix(1).filter { new.content.lags(behind: $0.content) } }
     let rivals: [Directory] = gained.filter { $0.node == new.node }
-    let others: [Directory] = left.filter { old in
+    let others: [Directory] = leftBehind.filter { old in
       old.isInUse && old.path != new.path && !rivals.contains { $0.content.isCopy(of: old.content) }
     }
     let ranked: [(old: Directory, rank: [Int])] = others.map { old in

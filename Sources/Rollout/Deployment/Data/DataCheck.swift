@@ -15,15 +15,15 @@ struct DataCheck {
   let plan: DeploymentPlan
   let fleet: ConnectedFleet
 
-  private var data: DataChanges { plan.data }
+  private var data: DataChanges { plan.dataChanges }
   private var suggestions: CommandSuggestions { fleet.suggestions }
   private var consent: String { "run `\(suggestions.retry(with: .startEmpty))`" }
 
   private var severity: Severity { fleet.model.compatibility.severity(of: DataRules.leftBehind) }
 
   var report: Report {
-    guard plan.options.goal == .release, plan.options.data != .startEmpty else { return Report() }
-    var report: Report = plan.options.data == .restore ? restores : unrestoredFiles
+    guard plan.options.goal == .release, plan.options.dataChoice != .startEmpty else { return Report() }
+    var report: Report = plan.options.dataChoice == .restore ? restores : unrestoredFiles
     var empty: [Directory] = []
     for new in data.gained {
       guard let node = plan.steps[new.node]?.node,
@@ -32,7 +32,7 @@ struct DataCheck {
       let hasPeers: Bool = node.profile.replicates(service) && staysInUse(new.path)
       let isRestored: Bool = plan.restoredData(on: new.node).contains(new.path)
       if !hasPeers, !isRestored, data.isEmpty(new) { empty.append(new) }
-      let candidates: [Directory] = data.predecessors(of: new).filter { !hasPeers || $0.node == new.node }
+      let candidates: [Directory] = data.possibleSources(of: new).filter { !hasPeers || $0.node == new.node }
       guard let old = candidates.first else { continue }
       guard !isRestored else {
         if old.isInUse { report.merge(backup(of: new, inPlaceOf: old, on: node)) }
@@ -42,7 +42,7 @@ struct DataCheck {
       let others: [String] = Set(candidates.map(\.path)).subtracting([old.path]).sorted()
       let purpose: String =
         others.isEmpty || old.path == new.path
-        ? "to keep that data, \(old.age)"
+        ? "to keep that data, \(old.lastWriteDescription)"
         : "if it needs that data, and not what is in \(terminalSafe(others.abridged()))"
       report.merge(
         node.finding(
@@ -55,7 +55,7 @@ struct DataCheck {
           severity: severity))
     }
     for node in fleet.nodes { report.merge(doubt(about: node, empty: empty)) }
-    for move in plan.moves.services where move.service.isOfPackage {
+    for move in plan.moves.services where move.service.usesExistingUnit {
       report.merge(unseenData(of: move.service))
     }
     return report
@@ -65,16 +65,16 @@ struct DataCheck {
     node.finding(
       DataRules.leftBehind,
       message:
-        "restores \(new.path) from a backup, while \(old.node) still has \(terminalSafe(old.path)), \(old.age)",
+        "restores \(new.path) from a backup, while \(old.node) still has \(terminalSafe(old.path)), \(old.lastWriteDescription)",
       help: "if that is the service's latest data, run the command without --restore to see how to keep it",
       severity: .warning)
   }
 
   /// A package keeps its data where no profile says. That it has any is known only of PostgreSQL.
-  private func unseenData(of placement: Placement) -> Report {
-    guard let old = placement.before.subtracting(placement.planned).min(),
-      placement.before.isDisjoint(with: placement.planned),
-      let step = placement.arriving.min().flatMap({ plan.steps[$0] }),
+  private func unseenData(of placement: ServicePlacement) -> Report {
+    guard let old = placement.nodesBefore.subtracting(placement.plannedNodes).min(),
+      placement.nodesBefore.isDisjoint(with: placement.plannedNodes),
+      let step = placement.arrivingNodes.min().flatMap({ plan.steps[$0] }),
       let service = step.node.profile.services.first(where: { $0.name.value == placement.name }),
       service.declaresData != false, service.dataDirectories.isEmpty,
       !plan.restoredData(on: step.node.name).contains(service.unit)
@@ -89,14 +89,15 @@ struct DataCheck {
   private func staysInUse(_ path: String) -> Bool {
     fleet.nodes.contains { node in
       guard let status = data.snapshot[node.name]?.status else { return false }
-      return status.directories?.contains(path) != false && !data.empty(on: node.name).contains(path)
+      return status.directories?.contains(path) != false
+        && !data.emptyGainedPaths(on: node.name).contains(path)
         && node.profile.services.contains { $0.dataDirectories.contains(path) }
     }
   }
 
   /// A node that cannot tell may have the data. A chosen one that is silent has a finding already.
   private func doubt(about node: FleetNode, empty: [Directory]) -> Report {
-    guard let reason = data.unknown[node.name].map(terminalSafe),
+    guard let reason = data.inspectionErrors[node.name].map(terminalSafe),
       !plan.options.excludedNodes.contains(node.name)
     else { return Report() }
     guard !plan.options.nodes.contains(node.name) else {
@@ -128,9 +129,10 @@ struct DataCheck {
     let units: [String] = writers(of: old, succeededBy: service).map(shellWord)
     let stop: String = units.isEmpty ? "" : "systemctl stop \(units.joined(separator: " ")) && "
     let clear: String = data.isEmpty(new) ? "" : "mv -T --backup=numbered \(target) \(target).old && "
-    let read: String = suggestions.run("\(stop)tar -C \(source) -cf - .", on: old.node.description)
-    let write: String = suggestions.run(
-      "\(clear)mkdir -p \(target) && tar -C \(target) -xf -", on: new.node.description)
+    let read: String = suggestions.command(
+      running: "\(stop)tar -C \(source) -cf - .", on: old.node.description)
+    let write: String = suggestions.command(
+      running: "\(clear)mkdir -p \(target) && tar -C \(target) -xf -", on: new.node.description)
     // Until the old node has changed, a boot would start the service there again.
     let again: String =
       plan.options.nodes.contains(old.node) || !old.isInUse ? suggestions.retry : suggestions.command(.deploy)
@@ -153,8 +155,8 @@ struct DataCheck {
     var report = Report()
     for step in plan.orderedSteps where step.answer?.status?.release == nil {
       let restorable = step.node.profile.restoreScopes.flatMap(\.directories)
-      for found in data.found(on: step.node.name)
-      where restorable.contains(found.path) && !step.copiedData.contains(found.path) {
+      for found in data.gainedDirectoriesWithData(on: step.node.name)
+      where restorable.contains(found.path) && !step.copiedDataDirectories.contains(found.path) {
         report.merge(
           step.node.finding(
             DataRules.notRestored,
@@ -181,7 +183,8 @@ struct DataCheck {
     var report: Report = Report()
     for planned in plan.tasks {
       report.merge(
-        planned.restore?.refusal(of: planned.task, on: planned.node, suggestions: suggestions) ?? Report())
+        planned.restore?.overwriteFindings(for: planned.task, on: planned.node, suggestions: suggestions)
+          ?? Report())
     }
     for path in plan.options.directoriesToSetAside
     where !keepers.contains(where: { plan.restoredData(on: $0.name).contains(path) }) {
@@ -192,7 +195,8 @@ struct DataCheck {
           help: "give --set-aside only a directory that ND066 names", severity: .warning))
     }
     for node in keepers where plan.restoredData(on: node.name).isEmpty && plan.snapshot?[node.name] != nil {
-      if plan.steps[node.name]?.preview?.refusals.contains(where: { $0.rule == .occupiedData }) == true {
+      if plan.steps[node.name]?.bundlePreview?.refusals.contains(where: { $0.rule == .occupiedData }) == true
+      {
         continue
       }
       report.merge(

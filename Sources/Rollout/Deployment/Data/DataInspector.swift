@@ -42,13 +42,13 @@ struct DataInspector: Sendable {
       } catch {
         // No release has ever reached a node without a pinned key.
         if case .noHostKey = error { return DataChanges() }
-        return DataChanges(unknown: [node.name: error.message])
+        return DataChanges(inspectionErrors: [node.name: error.message])
       }
     }
     for nodeChanges in nodes.compactMap({ found[$0.name] }) {
       changes.gained += nodeChanges.gained
-      changes.left += nodeChanges.left
-      changes.unknown.merge(nodeChanges.unknown) { $1 }
+      changes.leftBehind += nodeChanges.leftBehind
+      changes.inspectionErrors.merge(nodeChanges.inspectionErrors) { $1 }
     }
     return changes
   }
@@ -64,19 +64,20 @@ struct DataInspector: Sendable {
       reportedPaths = try await fleet.shell.directories(asking: installer, on: node.host)
     }
     guard let reportedPaths else {
-      return DataChanges(unknown: [node.name: "does not name its data directories"])
+      return DataChanges(inspectionErrors: [node.name: "does not name its data directories"])
     }
     let active = Set(reportedPaths.filter(DataPath.isForData))
     let (gained, lost) = changedDirectories(of: node, active: active, in: step, soughtPaths: soughtPaths)
     let (contents, outcome) = try await fleet.shell.contents(of: gained + lost, on: node.host)
     guard let contents else {
-      return DataChanges(unknown: [node.name: "cannot read its data: \(outcome.message)"])
+      return DataChanges(inspectionErrors: [node.name: "cannot read its data: \(outcome.message)"])
     }
     let all = zip(gained + lost, contents).map {
       DataChanges.Directory(node: node.name, path: $0, content: $1, isInUse: active.contains($0))
     }
     return DataChanges(
-      gained: Array(all.prefix(gained.count)), left: all.suffix(lost.count).filter { !$0.content.isEmpty })
+      gained: Array(all.prefix(gained.count)),
+      leftBehind: all.suffix(lost.count).filter { !$0.content.isEmpty })
   }
 
   /// Returns the data directories that a step adds to those of the active release, and the ones that it

@@ -3,13 +3,13 @@ public import Diagnostics
 public import Encodings
 
 /// A plan that ends a node's part in its fleet.
-public protocol FinalPlan: Sendable {
+public protocol DecommissionPlan: Sendable {
   /// The findings of the plan's checks.
   var report: Report { get }
   /// The plan as text, which follows the fleet's name.
   var text: String { get }
   /// The plan as JSON.
-  var value: JSONValue { get }
+  var json: JSONValue { get }
   /// Whether there is nothing to do.
   var isEmpty: Bool { get }
   /// Returns the line that says what was done and what to do next.

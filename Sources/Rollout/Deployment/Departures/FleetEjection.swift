@@ -8,7 +8,7 @@ internal import NodeConnections
 internal import RolloutPlanning
 
 /// The plan that takes imagegen off hosts, one after the other, and leaves their services running.
-public struct FleetEjection: FinalPlan {
+public struct FleetEjection: DecommissionPlan {
   private let snapshot: FleetSnapshot
   private let interrupted: Set<Name>
   private var departures: [HostDeparture] = []
@@ -18,7 +18,7 @@ public struct FleetEjection: FinalPlan {
   public private(set) var report: Report
 
   /// Asks the nodes, and plans.
-  public init(_ options: DeploymentOptions, of fleet: ConnectedFleet) async throws {
+  public init(options: DeploymentOptions, fleet: ConnectedFleet) async throws {
     interrupted = options.interruptibleGroups
     var chosen: [FleetNode] = fleet.nodes.filter { options.nodes.contains($0.name) }
     report = NodeCheck.placeholderFindings(of: chosen)
@@ -35,11 +35,11 @@ public struct FleetEjection: FinalPlan {
     snapshot = report.hasErrors ? FleetSnapshot() : await FleetSnapshot(querying: asked, shell: fleet.shell)
     guard !report.hasErrors else { return }
     chosen.loadSecrets(from: chosen.readContents(of: fleet.secrets))
-    report = try CheckoutKeys(fleet.secrets).findings(
-      chosen, snapshot: snapshot, suggestions: fleet.suggestions)
+    report = try CheckoutKeys(fleet.secrets).trustFindings(
+      for: chosen, snapshot: snapshot, suggestions: fleet.suggestions)
     for node in chosen {
       switch snapshot.answers[node.name] {
-      case .success(let answer): report.merge(node.identityFindings(answer))
+      case .success(let answer): report.merge(node.identityFindings(for: answer))
       case .failure(let failure): report.merge(node.finding(for: failure, suggestions: fleet.suggestions))
       case nil: break
       }
@@ -97,7 +97,7 @@ public struct FleetEjection: FinalPlan {
       + (untouched.isEmpty ? "" : "unchanged: \(untouched.listed)\n")
   }
 
-  public var value: JSONValue {
+  public var json: JSONValue {
     .object([
       "eject": .array(
         departures.map { .object(["name": .string($0.node.name.description), "host": $0.plan?.json]) }),

@@ -24,7 +24,7 @@ struct HostDeparture: Sendable {
     let suggestions: CommandSuggestions = fleet.suggestions
     guard answer.installer != nil || answer.identity != nil || answer.hasKeys || answer.departure != nil
     else { return }
-    if answer.departure != kind { report = node.departureFindings(answer, suggestions: suggestions) }
+    if answer.departure != kind { report = node.departureFindings(for: answer, suggestions: suggestions) }
     guard !report.hasErrors,
       let prerequisites = try NodePrerequisites.load(for: [node], store: fleet.secrets)[node.name]?.get()
     else {
@@ -49,7 +49,7 @@ struct HostDeparture: Sendable {
     report = node.finding(
       RolloutRules.refused, message: "refuses to \(kind.rawValue) its release: \(said.outcome.message)",
       help: refusal?.rule == .edit
-        ? repair : refusal?.help(suggestions) ?? "fix the cause, then run `\(suggestions.retry)`"
+        ? repair : refusal?.help(using: suggestions) ?? "fix the cause, then run `\(suggestions.retry)`"
     )
   }
 

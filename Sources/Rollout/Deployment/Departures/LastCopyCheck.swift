@@ -15,7 +15,9 @@ struct LastCopyCheck {
 
   /// - Parameter discarded: Names of the secrets that may be lost.
   func report(discarding discarded: [String]) -> Report {
-    guard let history = node.secretHistory(answer) else { return node.recordFindings(answer) }
+    guard let history = node.secretHistory(from: answer) else {
+      return node.secretHistoryFindings(for: answer)
+    }
     var lacking: [String: SecretHistory.Mark] = [:]
     var declared: Set<String> = []
     for (path, file) in history.files {
@@ -39,7 +41,7 @@ struct LastCopyCheck {
     for name in lacking.keys.sorted() where !discarded.contains(name) {
       let recovery: String =
         declared.contains(name)
-        ? "run `\(suggestions.recover(name))` to copy it into the secret store"
+        ? "run `\(suggestions.recoverCommand(forSecret: name))` to copy it into the secret store"
         : "declare it in fleet.yaml again, and copy it with `\(imagegen: .secretsRecover)`"
       report.merge(
         node.finding(

@@ -8,7 +8,7 @@ internal import RolloutPlanning
 internal import SecretStore
 
 /// The plan that takes a node out of its clusters, dead or alive: for good, or so that another machine can join in its place.
-public struct MemberRemoval: FinalPlan {
+public struct MemberRemoval: DecommissionPlan {
   /// How far it goes.
   public enum Scope: Sendable {
     case clusters
@@ -26,7 +26,7 @@ public struct MemberRemoval: FinalPlan {
   public private(set) var report = Report()
 
   /// Asks the nodes, and plans the removal.
-  public init(of node: FleetNode, from fleet: ConnectedFleet, _ scope: Scope)
+  public init(of node: FleetNode, from fleet: ConnectedFleet, scope: Scope)
     async throws
   {
     self.node = node
@@ -39,7 +39,8 @@ public struct MemberRemoval: FinalPlan {
     self.snapshot = snapshot
     var asked = voters + [node]
     asked.loadSecrets(from: asked.readContents(of: fleet.secrets))
-    report = try CheckoutKeys(fleet.secrets).findings(asked, snapshot: snapshot, suggestions: suggestions)
+    report = try CheckoutKeys(fleet.secrets).trustFindings(
+      for: asked, snapshot: snapshot, suggestions: suggestions)
     guard !report.hasErrors else { return }
     switch scope {
     case .clusters where node.clusterServices.isEmpty:
@@ -47,7 +48,8 @@ public struct MemberRemoval: FinalPlan {
         RolloutRules.noRemoval, message: "is not a member of any cluster",
         help: node.system.isWholeSystem
           ? Self.helpOnNixOS
-          : "run `\(suggestions.remove("\(node.name)"))` to stop its services and take its release off")
+          : "run `\(suggestions.removeCommand(for: "\(node.name)"))` to stop its services and take its release off"
+      )
     case .clusters: break
     case .host(let discarded):
       if node.clusterServices.isEmpty { report.merge(stranger) }
@@ -78,7 +80,7 @@ public struct MemberRemoval: FinalPlan {
         continue
       }
       report.merge(unknownVote(in: group, removed: removals.groups))
-      let found = (voter.service(of: group)?.tasks ?? []).filter { $0.declared.trigger == .removeMember }
+      let found = (voter.service(of: group)?.tasks ?? []).filter { $0.declaration.trigger == .removeMember }
       tasks += found.map { ($0, voter) }
       guard found.isEmpty else { continue }
       // A service without a join step may take its members from its configuration alone.
@@ -123,7 +125,7 @@ public struct MemberRemoval: FinalPlan {
           message: "is not reached, and keeps its release, its services and its logins"
             + (secrets.isEmpty ? "" : ", with the secrets \(secrets.joined(separator: ", "))"),
           help:
-            "if it returns, run `\(suggestions.remove("\(node.name)"))` again; if not, erase its disks or replace those secrets",
+            "if it returns, run `\(suggestions.removeCommand(for: "\(node.name)"))` again; if not, erase its disks or replace those secrets",
           severity: .warning))
     }
     departure = try await HostDeparture(.remove, node: node, answer: answer, in: fleet)
@@ -187,7 +189,7 @@ public struct MemberRemoval: FinalPlan {
   }
 
   /// The plan for programs.
-  public var value: JSONValue {
+  public var json: JSONValue {
     .object([
       "remove": .string(node.name.description), "tasks": .strings(tasks.map(\.task.name)),
       "stops": .strings(retires ? node.clusterUnits : []), "host": departure?.plan?.json,

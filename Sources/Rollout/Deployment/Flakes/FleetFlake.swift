@@ -6,7 +6,7 @@ internal import RolloutPlanning
 
 /// The flake with the systems of a fleet's NixOS nodes.
 actor FleetFlake {
-  typealias Failure = FlakeFailure
+  typealias Failure = FlakeError
 
   enum Origin: Sendable {
     /// `build` wrote it, and its systems are deployed as this release.
@@ -16,11 +16,14 @@ actor FleetFlake {
 
     init(of fleet: ConnectedFleet) {
       guard let directory = fleet.ownFlakeDirectory else {
-        self = .generated(GeneratedFlake(fleet.model, out: fleet.outputDirectory), fleet.model.release)
+        self = .generated(
+          GeneratedFlake(fleet.model, outputDirectory: fleet.outputDirectory), fleet.model.release)
         return
       }
       self = .own(
-        OwnFlake(directory, secrets: fleet.secretsDirectory, out: fleet.outputDirectory),
+        OwnFlake(
+          directory: directory, secretsDirectory: fleet.secretsDirectory,
+          outputDirectory: fleet.outputDirectory),
         configurations: fleet.nodes.reduce(into: [:]) { $0[$1.name] = $1.profile.ownConfiguration?.value })
     }
   }
@@ -33,12 +36,12 @@ actor FleetFlake {
 
   init(_ origin: Origin) { self.origin = origin }
 
-  nonisolated var warning: Diagnostic? {
-    if case .generated(let flake, _) = origin { flake.warning } else { nil }
+  nonisolated var unpinnedInputsWarning: Diagnostic? {
+    if case .generated(let flake, _) = origin { flake.unpinnedInputsWarning } else { nil }
   }
 
   /// How many systems Nix is asked for at the same time. Each evaluation takes about a gigabyte.
-  static func width(jobs: Int) -> Int { min(jobs, 4) }
+  static func concurrencyLimit(jobs: Int) -> Int { min(jobs, 4) }
 
   /// A cross-compiled derivation has the platform of its builder.
   private static let facts = """
@@ -48,7 +51,7 @@ actor FleetFlake {
     """
 
   /// A node's system, without building it.
-  func evaluate(_ node: Name) async throws(Failure) -> BuiltRelease {
+  func evaluateSystem(of node: Name) async throws(Failure) -> BuiltRelease {
     let messages: NixMessages = NixMessages()
     let facts = try await facts(of: node, messages)
     warnings[node] = messages.warnings
@@ -65,21 +68,21 @@ actor FleetFlake {
   /// Builds the system that was evaluated for a node.
   ///
   /// - Parameter progress: Takes what is left to build and to fetch.
-  func build(_ node: Name, progress: @escaping @Sendable (String) -> Void) async throws(Failure) {
+  func buildSystem(of node: Name, progress: @escaping @Sendable (String) -> Void) async throws(Failure) {
     guard let derivation = derivations[node] else { return }
     let messages: NixMessages = NixMessages(progress: progress)
     if case .own(let flake, let names) = origin {
       let system: [String] = [
         "nixosConfigurations", names[node] ?? node.description, "config", "system", "build", "toplevel",
       ]
-      try await flake.buildWithSettings(system, messages: messages)
+      try await flake.buildIfFlakeHasNixConfig(system, messages: messages)
     }
-    try await FlakeSource(directory: ".", messages: messages).build(derivation)
+    try await FlakeSource(directory: ".", messages: messages).build(derivation: derivation)
     warnings[node, default: []] += messages.warnings
   }
 
   /// Each distinct warning once, with its nodes.
-  var report: Report {
+  var nixWarnings: Report {
     let all: [(node: Name, lines: [String])] = warnings.sorted { $0.key < $1.key }.flatMap { node, own in
       own.map { (node, $0) }
     }
@@ -98,7 +101,7 @@ actor FleetFlake {
       return try await flake.evaluate(
         ["nixosConfigurations", names[node] ?? node.description], applying: Self.facts, messages: messages)
     case .generated(let flake, _):
-      return try await flake.evaluate(node, applying: Self.facts, messages: messages)
+      return try await flake.evaluateConfiguration(of: node, applying: Self.facts, messages: messages)
     }
   }
 }

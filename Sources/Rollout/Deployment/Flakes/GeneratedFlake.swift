@@ -12,14 +12,15 @@ public struct GeneratedFlake: Sendable {
   private let source: FlakeSource
 
   /// - Parameter out: Where `build` writes its results.
-  public init(_ fleet: Fleet, out: String) {
+  public init(_ fleet: Fleet, outputDirectory out: String) {
     self.fleet = fleet.name.value
     floating = fleet.lock == nil ? fleet.flakeInputs.filter { $0.pin == nil }.map(\.name.value) : []
-    source = FlakeSource(directory: "\(out)/\(fleet.name.value)/flake", mayResolve: !floating.isEmpty)
+    source = FlakeSource(
+      directory: "\(out)/\(fleet.name.value)/flake", allowsUnlockedInputs: !floating.isEmpty)
   }
 
   /// For a fleet with inputs that are not pinned.
-  public var warning: Diagnostic? {
+  public var unpinnedInputsWarning: Diagnostic? {
     guard !floating.isEmpty else { return nil }
     return Diagnostic(
       RolloutRules.floatingInputs,
@@ -28,31 +29,32 @@ public struct GeneratedFlake: Sendable {
   }
 
   /// Evaluates what nixos-anywhere builds only after it has replaced a machine's kernel.
-  public func report(onInstalling nodes: [Name]) async -> Report {
+  public func checkSystems(beforeInstalling nodes: [Name]) async -> Report {
     let parts =
       "node: let build = node.config.system.build; in [ build.toplevel.drvPath build.diskoScript.drvPath or null ]"
     for node in nodes {
-      do throws(FlakeFailure) { _ = try await evaluate(node, applying: parts) } catch {
+      do throws(FlakeError) { _ = try await evaluateConfiguration(of: node, applying: parts) } catch {
         let names = nodes.map { "\(fleet)/\($0)" }.joined(separator: " ")
-        return error.finding(
-          "\(node) has no system to install", again: "\(imagegen: .install, names)", node: node)
+        return error.report(
+          summary: "\(node) has no system to install", retryCommand: "\(imagegen: .install, names)",
+          node: node)
       }
     }
     return Report()
   }
 
-  func evaluate(_ node: Name, applying function: String, messages: NixMessages = NixMessages())
-    async throws(FlakeFailure) -> JSONValue?
+  func evaluateConfiguration(of node: Name, applying function: String, messages: NixMessages = NixMessages())
+    async throws(FlakeError) -> JSONValue?
   {
     var source: FlakeSource = source
     source.messages = messages
-    do throws(FlakeFailure) {
+    do throws(FlakeError) {
       return try await source.evaluate(["nixosConfigurations", node.description], applying: function)
     } catch {
       var failure = error
       // The second is what Nix says when the lock lacks an input of an input.
-      if failure.isAboutLock
-        || failure.lines.contains(where: {
+      if failure.isLockOutdated
+        || failure.nixOutput.contains(where: {
           $0.contains("'outputs'") && $0.contains("without required argument")
         })
       {

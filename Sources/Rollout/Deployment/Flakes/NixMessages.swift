@@ -35,8 +35,8 @@ final class NixMessages: Sendable {
   }
 
   /// Takes a line of its standard error.
-  func read(_ bytes: [UInt8]) {
-    let line: String = PlainText.of(String(decoding: bytes, as: UTF8.self)).filter { !$0.isNewline }
+  func parseLine(_ bytes: [UInt8]) {
+    let line: String = PlainText.sanitized(String(decoding: bytes, as: UTF8.self)).filter { !$0.isNewline }
     let left: (builds: Int, fetches: Int)? = state.withLock { state in
       if line.first?.isWhitespace != false {
         switch state.list {

@@ -13,7 +13,7 @@ public struct OwnFlake: Sendable {
   /// - Parameters:
   ///   - secrets: Where the secrets of all fleets are.
   ///   - out: Where their results are.
-  public init(_ directory: String, secrets: String, out: String) {
+  public init(directory: String, secretsDirectory secrets: String, outputDirectory out: String) {
     // Nix refuses a repository that it reaches through a link.
     self.directory = PrivateFiles.real(directory)
     privateFiles = PrivateFiles(secrets: secrets, out: out)
@@ -22,39 +22,41 @@ public struct OwnFlake: Sendable {
   /// The names of its `nixosConfigurations`.
   ///
   /// - Parameter again: The command that asks.
-  public func configurations(again: String) async -> Checked<[String]> {
-    do throws(FlakeFailure) {
+  public func listConfigurations(retryCommand again: String) async -> Checked<[String]> {
+    do throws(FlakeError) {
       let names = try await evaluate(["nixosConfigurations"], applying: "builtins.attrNames")?.elements ?? []
       guard !names.isEmpty else {
-        throw FlakeFailure(message: "its nixosConfigurations are empty", remedy: "add one")
+        throw FlakeError(message: "its nixosConfigurations are empty", remedy: "add one")
       }
       return Checked(names.compactMap(\.text))
     } catch {
-      var failure: FlakeFailure = error
-      if failure.isAboutMissingOutput {
+      var failure: FlakeError = error
+      if failure.isAttributeMissing {
         failure.remedy =
           "give the flake `nixosConfigurations`; for a hive of colmena, that is `self.colmenaHive.nodes`"
       }
-      return Checked(nil, failure.finding("cannot list the machines of \(shown("flake.nix"))", again: again))
+      return Checked(
+        nil, failure.report(summary: "cannot list the machines of \(shown("flake.nix"))", retryCommand: again)
+      )
     }
   }
 
   /// The relative path to it from a directory, which need not exist.
-  public func path(from start: String) -> String {
+  public func relativePath(from start: String) -> String {
     WorkingFolder.way(from: PrivateFiles.real(start), to: directory)
   }
 
   func evaluate(_ attribute: [String], applying function: String, messages: NixMessages = NixMessages())
-    async throws(FlakeFailure) -> JSONValue?
+    async throws(FlakeError) -> JSONValue?
   {
     var source: FlakeSource = try source()
     source.messages = messages
-    do throws(FlakeFailure) { return try await source.evaluate(attribute, applying: function) } catch {
+    do throws(FlakeError) { return try await source.evaluate(attribute, applying: function) } catch {
       var failure = error
       let unseen = Git(directory: directory).files("--others", "--exclude-standard", "*.nix") ?? []
-      if failure.isAboutLock {
+      if failure.isLockOutdated {
         failure.remedy = "run `nix flake lock` and `git add flake.lock` in \(directory)"
-      } else if !failure.lines.isEmpty, !unseen.isEmpty {
+      } else if !failure.nixOutput.isEmpty, !unseen.isEmpty {
         failure.remedy += " (Nix does not see \(unseen.abridged()) before `git add`)"
       }
       throw failure
@@ -62,7 +64,7 @@ public struct OwnFlake: Sendable {
   }
 
   /// Builds an output by way of the flake if that has settings for Nix, such as its caches. That evaluates it once more.
-  func buildWithSettings(_ attribute: [String], messages: NixMessages) async throws(FlakeFailure) {
+  func buildIfFlakeHasNixConfig(_ attribute: [String], messages: NixMessages) async throws(FlakeError) {
     // Nix takes them only as a literal attribute of this file.
     guard
       (try? HostFile.read(directory + "/flake.nix", limit: 16 << 20))?.contains(Array("nixConfig".utf8))
@@ -70,12 +72,12 @@ public struct OwnFlake: Sendable {
     else { return }
     var source: FlakeSource = try source()
     source.messages = messages
-    try await source.build(attribute)
+    try await source.build(attribute: attribute)
   }
 
-  private func source() throws(FlakeFailure) -> FlakeSource {
+  private func source() throws(FlakeError) -> FlakeSource {
     guard Self.exists(directory + "/flake.nix") else {
-      throw FlakeFailure(
+      throw FlakeError(
         message: "\(shown("flake.nix")) does not exist", remedy: "name the directory of your flake")
     }
     guard let root = WorkingFolder.nearest(from: directory, containing: [".git"]) else {
@@ -83,24 +85,25 @@ public struct OwnFlake: Sendable {
     }
     let git = Git(directory: root)
     guard let tracked = git.files() else {
-      throw FlakeFailure(
+      throw FlakeError(
         message: "git cannot read the repository \(root)", remedy: "make `git status` work there")
     }
     guard Git(directory: directory).tracks("flake.nix") else {
-      throw FlakeFailure(
+      throw FlakeError(
         message: "git does not track \(shown("flake.nix")), so Nix does not see it",
         remedy: "`git add` the flake's files")
     }
     let exposed = tracked.filter { privateFiles.contains(WorkingFolder(root).absolute($0)) }
     guard exposed.isEmpty else {
-      throw FlakeFailure(
+      throw FlakeError(
         rule: OwnFlakeRules.exposure,
         message: "git tracks \(exposed.abridged()), which Nix would copy into its store",
         remedy: "take plain secrets and results out of git with `git rm --cached`")
     }
     let below = WorkingFolder.relative(directory, to: root) ?? ""
     let query =
-      (below.isEmpty ? [] : ["dir=" + FlakeSource.escaped(below)]) + (git.isShallow ? ["shallow=1"] : [])
+      (below.isEmpty ? [] : ["dir=" + FlakeSource.percentEncoded(below)])
+      + (git.isShallow ? ["shallow=1"] : [])
     return FlakeSource(
       directory: root,
       reference: FlakeSource.reference(toRepository: root)
@@ -108,12 +111,12 @@ public struct OwnFlake: Sendable {
   }
 
   /// Without git, nothing says which files belong to the flake.
-  private func wholeDirectory() throws(FlakeFailure) -> FlakeSource {
+  private func wholeDirectory() throws(FlakeError) -> FlakeSource {
     let ours = privateFiles.directories.first { WorkingFolder.relative($0, to: directory) != nil }
     guard let found = ours ?? PrivateFiles.search(directory, for: [".git", "secrets"]) else {
       return FlakeSource(directory: directory)
     }
-    throw FlakeFailure(
+    throw FlakeError(
       rule: OwnFlakeRules.exposure,
       message:
         "the flake is not in git, so Nix would copy all of its directory, with \(found), into its store",

@@ -39,12 +39,12 @@ extension OwnFlake {
     """
 
   /// By configuration, for those of which the flake says anything; and a sentence for each thing that is left out.
-  public func statedLogins(of configurations: [String]) async -> (
+  public func readDeclaredLogins(of configurations: [String]) async -> (
     logins: [String: RemoteHost], omissions: [String]
   ) {
     var (logins, omissions): ([String: RemoteHost], [String]) = ([:], [])
     for (output, function) in Self.sources {
-      do throws(FlakeFailure) {
+      do throws(FlakeError) {
         for node in try await evaluate([output], applying: "\(Self.definitions) \(function)")?.members ?? [] {
           guard configurations.contains(node.key) else {
             omissions.append(
@@ -68,7 +68,7 @@ extension OwnFlake {
           )
         }
       } catch {
-        if !error.isAboutMissingOutput {
+        if !error.isAttributeMissing {
           omissions.append("Nix cannot evaluate the addresses in `\(output)`, so they are left out")
         }
       }

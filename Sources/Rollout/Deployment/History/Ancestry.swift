@@ -24,7 +24,7 @@ extension Checkout {
   }
 
   /// The commits up to this one that the checkout does not contain, each with its subject; `nil` if git has never seen it.
-  func commits(lostWith id: String) -> [String]? {
+  func missingCommits(upTo id: String) -> [String]? {
     try? git.records(
       ["log", "--format=%h %s", "--no-show-signature", "^HEAD", "--end-of-options", id, "--"], separator: 10)
   }

@@ -9,7 +9,7 @@ struct Checkout: Sendable {
   /// `nil` unless git tracks the fleet.
   let commit: NodeChange.Commit?
   /// Whether the release has its version and sequence from that commit.
-  let numbersRelease: Bool
+  let derivesVersionFromGit: Bool
   let git: Git
   private let path: String
   /// Holds a random word: CI makes one clone after another at the same path.
@@ -24,14 +24,14 @@ struct Checkout: Sendable {
   ///   - directory: That of fleet.yaml.
   ///   - flake: That of the user's flake, whose commit then counts.
   ///   - release: Its commit, if it is from git.
-  init(directory: String, flake: String?, release: Release.Commit?) {
+  init(directory: String, flakeDirectory flake: String?, releaseCommit release: Release.Commit?) {
     let git = Git(directory: flake ?? directory)
     self.git = git
     path = WorkingFolder().absolute((try? HostFile.resolved(directory)) ?? directory)
     let isTracked = git.tracks(flake == nil ? "fleet.yaml" : "flake.nix")
     tokenFile =
       isTracked ? git.line("rev-parse", "--absolute-git-dir").map { $0 + "/imagegen-checkout" } : nil
-    numbersRelease = release != nil
+    derivesVersionFromGit = release != nil
     commit =
       release.map { NodeChange.Commit(id: $0.id, isDirty: $0.hasChanges) }
       ?? (isTracked ? git.line("rev-parse", "--verify", "HEAD") : nil).map { id in
@@ -53,7 +53,7 @@ struct Checkout: Sendable {
   /// Names a new run of this checkout.
   ///
   /// - Parameter rollout: The rollout that it continues.
-  func newRun(continuing rollout: String?) -> NodeChange.Run {
+  func makeRun(continuing rollout: String?) -> NodeChange.Run {
     let id = String(UInt64.random(in: 1 << 60 ... .max), radix: 16)
     // A repository that cannot be written is known by its place.
     if let tokenFile, cloneID == nil {

@@ -11,7 +11,7 @@ struct CheckoutCheck {
   let fleet: Fleet
   let suggestions: CommandSuggestions
   /// Nodes that refuse the release for its sequence, which says the same.
-  let refusing: Set<String>
+  let refusingNodes: Set<String>
 
   /// The commits that a message lists.
   private static let listed: Int = 10
@@ -21,7 +21,7 @@ struct CheckoutCheck {
   var report: Report {
     let steps: [DeploymentStep] = plan.orderedSteps.filter { step in
       step.answer.map(step.node.identityFindings)?.hasErrors == false
-        && !refusing.contains(step.node.name.description)
+        && !refusingNodes.contains(step.node.name.description)
     }
     var report: Report = Report()
     // A resumed rollout brings what was built before, whatever is checked out now.
@@ -29,7 +29,7 @@ struct CheckoutCheck {
       $0.changesRelease && !plan.options.isResuming
     }
     .compactMap { step in step.answer?.history.origin.map { (step, $0) } }
-    .filter { checkout.numbersRelease || !checkout.hasMade($0.change) }
+    .filter { checkout.derivesVersionFromGit || !checkout.hasMade($0.change) }
     for same in origins.grouped(by: \.change.commit) {
       report.merge(loss(of: same[0].change, on: same.map(\.step.node.name)))
       report.merge(missingTag(of: same[0].change, step: same[0].step))
@@ -44,7 +44,7 @@ struct CheckoutCheck {
       Report(
         Diagnostic(
           CheckoutRules.stale,
-          "this checkout \(lack) that \(nodes.abridged) \(nodes.count == 1 ? "runs" : "run"): \(change.credit)",
+          "this checkout \(lack) that \(nodes.abridged) \(nodes.count == 1 ? "runs" : "run"): \(change.attribution)",
           at: nil, help: help, severity: isRefused ? nil : .warning, node: nodes[0].description))
     }
     switch checkout.ancestry(of: change) {
@@ -59,12 +59,12 @@ struct CheckoutCheck {
       let waiver: String = NodeRule.otherSet.rawValue
       let isWaived: Bool = plan.options.allowsDowngrade || plan.options.skippedRules.contains(waiver)
       let lost: String =
-        checkout.commits(lostWith: commit.id).map {
+        checkout.missingCommits(upTo: commit.id).map {
           "the nodes would lose: "
             + terminalSafe($0.map { "\"\($0.prefix(80))\"" }.abridged(to: Self.listed))
         } ?? "git does not have that commit here: `git fetch` gets it once it is pushed"
       // With numbers in fleet.yaml, a higher one says that the release is meant to follow.
-      let isRefused: Bool = !isWaived && (checkout.numbersRelease || fleet.hasOwnFlake)
+      let isRefused: Bool = !isWaived && (checkout.derivesVersionFromGit || fleet.hasOwnFlake)
       let remedy: String =
         isRefused
         ? "; pull or merge, then run `\(suggestions.retry)`; after a squash merge, or to drop it, run `\(suggestions.retry) --skip \(waiver)`"
@@ -75,8 +75,10 @@ struct CheckoutCheck {
 
   /// Two clones that name one commit differently would replace each other's release for ever.
   private func missingTag(of change: NodeChange, step: DeploymentStep) -> Report {
-    guard checkout.numbersRelease, let commit = checkout.commit, !commit.isDirty, commit == change.commit,
-      let version = step.targetRelease?.version, commit.isNamed(version), !commit.isNamed(change.to.version)
+    guard checkout.derivesVersionFromGit, let commit = checkout.commit, !commit.isDirty,
+      commit == change.commit,
+      let version = step.targetRelease?.version, commit.matches(name: version),
+      !commit.matches(name: change.to.version)
     else { return Report() }
     return step.node.finding(
       CheckoutRules.stale,
@@ -87,7 +89,7 @@ struct CheckoutCheck {
   private func returningKeys(_ steps: [DeploymentStep]) -> Report {
     guard !plan.options.skippedRules.contains(NodeRule.formerKey.rawValue) else { return Report() }
     var (report, known): (Report, [String: Ancestry]) = (Report(), [:])
-    for step in steps where step.preview?.refusals.contains(where: { $0.rule == .formerKey }) != true {
+    for step in steps where step.bundlePreview?.refusals.contains(where: { $0.rule == .formerKey }) != true {
       for (key, removal) in removedKeys(of: step) {
         let ancestry: Ancestry = known[removal.run.id] ?? checkout.ancestry(of: removal)
         known[removal.run.id] = ancestry
@@ -107,7 +109,7 @@ struct CheckoutCheck {
           step.node.finding(
             RolloutRules.refused,
             message: "\(isRefused ? "refuses the release" : "gets a doubtful release"): \(refusal.text)",
-            help: isRefused ? refusal.help(suggestions) : "check that it is meant to come back",
+            help: isRefused ? refusal.help(using: suggestions) : "check that it is meant to come back",
             severity: isRefused ? nil : .warning))
         break
       }

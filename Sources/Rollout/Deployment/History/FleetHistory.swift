@@ -14,7 +14,7 @@ public struct FleetHistory: Sendable {
   private var nodes: [(name: Name, answer: NodeAnswer, kept: [NodeStatus.Release])] = []
 
   /// Asks these nodes.
-  public init(of names: [Name], in fleet: ConnectedFleet) async {
+  public init(querying names: [Name], in fleet: ConnectedFleet) async {
     self.fleet = fleet.name
     let chosen = Set(names)
     let asked = fleet.nodes.filter { chosen.contains($0.name) }
@@ -25,7 +25,7 @@ public struct FleetHistory: Sendable {
       case nil: break
       case .failure(let failure): report.merge(node.finding(for: failure, suggestions: fleet.suggestions))
       case .success(let answer):
-        let identity = node.identityFindings(answer)
+        let identity = node.identityFindings(for: answer)
         report.merge(identity)
         if !identity.hasErrors, answer.status?.release != nil, kept[node.name] == nil {
           report.merge(
@@ -80,7 +80,7 @@ public struct FleetHistory: Sendable {
   }
 
   /// An object for each node that has answered.
-  public var values: [JSONValue] {
+  public var jsonObjects: [JSONValue] {
     nodes.map { node in
       .object([
         "fleet": .string(fleet.description), "name": .string(node.name.description),

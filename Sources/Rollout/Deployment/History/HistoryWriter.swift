@@ -75,7 +75,7 @@ struct HistoryWriter: Sendable {
     var change = NodeChange(run, action, from: step.currentRelease, to: release)
     change.commit = plan.commit(of: step)
     let delivery = SecretDelivery(step)
-    change.secrets = delivery.files.filter { $0.stored != nil && delivery.replaces($0) }.names
+    change.secrets = delivery.files.filter { $0.stored != nil && delivery.replacesValue(of: $0) }.names
     let declared = delivery.files.filter { $0.declaration != nil }
     for file in delivery.files {
       let sources = Set(file.source?.files ?? [])
@@ -83,8 +83,8 @@ struct HistoryWriter: Sendable {
       if !names.isEmpty { change.secretFiles[file.path] = names }
     }
     if step.action == .install {
-      change.readings = step.node.readings.compactMapValues(\.key)
-      change.addresses = plan.moves.records[step.node.name] ?? [:]
+      change.readings = step.node.secretsByCredential.compactMapValues(\.historyKey)
+      change.addresses = plan.moves.addressRecords[step.node.name] ?? [:]
       change.logins = Set(step.node.loginKeys.map(\.fingerprint)).sorted()
     }
     change.owesTasks = hasTasks && step.sendsSecrets

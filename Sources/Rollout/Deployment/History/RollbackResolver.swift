@@ -16,7 +16,7 @@ struct RollbackResolver: Sendable {
     let prerequisites = NodePrerequisites.load(for: nodes, store: fleet.secrets)
     return await nodes.mapConcurrently { node -> [RollbackTarget]? in
       guard let answer = snapshot[node.name], answer.status?.release != nil,
-        !node.identityFindings(answer).hasErrors
+        !node.identityFindings(for: answer).hasErrors
       else { return nil }
       return await node.driver.fetchKeptReleases(
         on: node, answer: answer, prerequisites: try? prerequisites[node.name]?.get(), shell: fleet.shell)
@@ -30,12 +30,15 @@ struct RollbackResolver: Sendable {
     var report = Report()
     let selectedNodes = fleet.nodes.filter { options.nodes.contains($0.name) }
     let kept = await fetchKeptReleases(on: selectedNodes)
-    let scope = RollbackScope(snapshot, kept: kept, isNumbered: !fleet.model.hasOwnFlake)
+    let scope = RollbackScope(snapshot: snapshot, keptReleases: kept, usesSequences: !fleet.model.hasOwnFlake)
     let (moves, wanted): ([RollbackScope.Move], String) =
       switch options.rollbackDestination {
       case .beforeLastRollout:
-        (scope.movesOfLastRollout(previousRollout), "the release that it ran before the rollout")
-      case .previous: (scope.movesToPrevious(among: options.nodes), "a release before the active one")
+        (
+          scope.movesUndoingLastRollout(localRecord: previousRollout),
+          "the release that it ran before the rollout"
+        )
+      case .previous: (scope.movesToPreviousRelease(among: options.nodes), "a release before the active one")
       case .version(let version): (scope.moves(toVersion: version), "release \(version)")
       }
     let moving = Set(moves.map(\.node))
@@ -49,7 +52,7 @@ struct RollbackResolver: Sendable {
         }
         continue
       }
-      guard moving.contains(node.name), !node.identityFindings(answer).hasErrors else { continue }
+      guard moving.contains(node.name), !node.identityFindings(for: answer).hasErrors else { continue }
       report.merge(
         availabilityFindings(
           on: node, to: targets[node.name], wanted: wanted, kept: kept[node.name], history: answer.history))
@@ -74,9 +77,9 @@ struct RollbackResolver: Sendable {
       let names = answer.history.replacedSecrets(in: path).joined(separator: ", ")
       return names.isEmpty ? nil : "its \(path) has a replaced value of \(names)"
     }
-    let values = node.secretHistory(answer)?.entries ?? [:]
+    let values = node.secretHistory(from: answer)?.entries ?? [:]
     for (active, returning) in answer.history.otherReadings(of: target.release)
-    where values[returning].flatMap({ values[active]?.left.contains($0.value) }) == true {
+    where values[returning].flatMap({ values[active]?.replacedValues.contains($0.value) }) == true {
       causes.append("it reads a replaced value of \(SecretFile(active)?.name ?? active) under a former name")
     }
     return causes.reduce(into: Report()) { report, cause in

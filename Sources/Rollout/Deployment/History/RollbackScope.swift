@@ -30,7 +30,7 @@ struct RollbackScope {
   /// Whether sequences order the releases. Otherwise only the history does, whatever sequences the nodes once had.
   private let isNumbered: Bool
 
-  init(_ snapshot: FleetSnapshot, kept: [Name: [RollbackTarget]], isNumbered: Bool) {
+  init(snapshot: FleetSnapshot, keptReleases kept: [Name: [RollbackTarget]], usesSequences isNumbered: Bool) {
     self.isNumbered = isNumbered
     nodes = snapshot.answers.keys.sorted().compactMap { name in
       guard let answer = snapshot[name], !answer.isRemoved, let status = answer.status,
@@ -46,7 +46,7 @@ struct RollbackScope {
     if !isNumbered, let moves = moves(toRolloutOf: version) { return moves }
     let isMeant = { (release: NodeStatus.Release, node: Node) -> Bool in
       let commit: NodeChange.Commit? = node.history.deployment(of: release)?.commit
-      return release.version == version || commit?.isDirty == false && commit?.isNamed(version) == true
+      return release.version == version || commit?.isDirty == false && commit?.matches(name: version) == true
     }
     return nodes.filter { !isMeant($0.active, $0) }.map { node in
       (node.name, node.kept.first { isMeant($0.release, node) })
@@ -58,7 +58,7 @@ struct RollbackScope {
   private func moves(toRolloutOf word: String) -> [Move]? {
     let done = { (node: Node) in node.history.changes.filter { $0.isConfirmed && $0.changesRelease } }
     let isMeant = { (change: NodeChange) in
-      change.action == .deploy && (change.to.version == word || change.commit?.isNamed(word) == true)
+      change.action == .deploy && (change.to.version == word || change.commit?.matches(name: word) == true)
     }
     guard let rollout = nodes.flatMap(done).filter(isMeant).max(by: { $0.time < $1.time }) else { return nil }
     return nodes.compactMap { node -> Move? in
@@ -71,7 +71,7 @@ struct RollbackScope {
   }
 
   /// Only the nodes with the newest release go back, so a fleet that runs two ends up with one.
-  func movesToPrevious(among names: Set<Name>) -> [Move] {
+  func movesToPreviousRelease(among names: Set<Name>) -> [Move] {
     let chosen = nodes.filter { names.contains($0.name) }
     // An unconfirmed NixOS system has its sequence only in the history.
     let sequence = { (node: Node) in node.active.sequence ?? node.history.origin?.to.sequence ?? 0 }
@@ -89,7 +89,7 @@ struct RollbackScope {
   /// The nodes that still run what the last rollout brought. So a second attempt goes no further back.
   ///
   /// - Parameter record: This checkout's last rollout, unless another checkout has changed the nodes since.
-  func movesOfLastRollout(_ record: RunRecord?) -> [Move] {
+  func movesUndoingLastRollout(localRecord record: RunRecord?) -> [Move] {
     let deployments = nodes.compactMap(\.lastDeployment)
     // After `--allow-downgrade` the highest sequence is not the last one.
     let downgrade = deployments.max { $0.time < $1.time }.flatMap {
@@ -124,7 +124,7 @@ struct RollbackScope {
   /// anything else since.
   private func isOnlyWitness(_ record: RunRecord) -> Bool {
     nodes.allSatisfy { node in
-      !node.history.changes.contains { $0.run.rollout == record.rollout }
+      !node.history.changes.contains { $0.run.rollout == record.rolloutID }
         && record[node.name].map {
           $0.digest == node.active.digest || $0.previousDigest == node.active.digest
         }

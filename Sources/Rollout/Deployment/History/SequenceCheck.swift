@@ -25,23 +25,23 @@ struct SequenceCheck {
 
   private func findings(of step: DeploymentStep) -> Report {
     guard let answer = step.answer, let status = answer.status, let release = step.targetRelease,
-      step.changesRelease, !step.node.identityFindings(answer).hasErrors
+      step.changesRelease, !step.node.identityFindings(for: answer).hasErrors
     else { return Report() }
     let origin = answer.history.origin
-    let credit = origin.map { "; \($0.to.version) was \($0.credit)" } ?? ""
+    let credit = origin.map { "; \($0.to.version) was \($0.attribution)" } ?? ""
     if let sequence = release.sequence, sequence < status.floor, !plan.options.allowsDowngrade {
       return refusal(
         .floor,
         "sequence \(sequence) is lower than \(status.floor), which was already active on this node\(credit)",
         step: step)
     }
-    if plan.checkout.numbersRelease, let origin, origin.to.sequence == release.sequence,
+    if plan.checkout.derivesVersionFromGit, let origin, origin.to.sequence == release.sequence,
       let problem = loss(of: origin), !plan.options.allowsDowngrade
     {
       return refusal(.floor, problem + credit, step: step)
     }
     guard let sequence = release.sequence, step.currentRelease?.sequence == sequence, step.isContentKnown,
-      !plan.checkout.numbersRelease
+      !plan.checkout.derivesVersionFromGit
     else {
       guard let rollback = answer.history.rollback(from: release) else { return Report() }
       return step.node.finding(
@@ -81,10 +81,11 @@ struct SequenceCheck {
 
   /// In the installer's form, unless that has said it.
   private func refusal(_ rule: NodeRule, _ message: String, step: DeploymentStep) -> Report {
-    guard step.preview?.refusals.contains(where: { $0.rule == rule }) != true else { return Report() }
+    guard step.bundlePreview?.refusals.contains(where: { $0.rule == rule }) != true else { return Report() }
     let refusal = NodeRefusal(
       rule, message, help: "merge that change if you lack it, and increase release.sequence in fleet.yaml")
     return step.node.finding(
-      RolloutRules.refused, message: "refuses the release: \(refusal.text)", help: refusal.help(suggestions))
+      RolloutRules.refused, message: "refuses the release: \(refusal.text)",
+      help: refusal.help(using: suggestions))
   }
 }

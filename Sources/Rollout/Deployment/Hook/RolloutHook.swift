@@ -14,7 +14,7 @@ public struct RolloutHook: Sendable {
   /// That of fleet.yaml, where it runs.
   private let directory: String
   /// How long it may take.
-  var seconds = 60
+  var timeoutSeconds = 60
 
   private var path: String { written.value.hasPrefix("/") ? written.value : directory + "/" + written.value }
 
@@ -33,7 +33,7 @@ public struct RolloutHook: Sendable {
   }
 
   /// Says if it cannot run.
-  public var report: Report {
+  public var executableFindings: Report {
     guard HostProgram.find(path) == nil else { return Report() }
     let isFile = (try? HostReader(path)) != nil
     return Report(
@@ -49,11 +49,12 @@ public struct RolloutHook: Sendable {
   public func run(with result: JSONValue, progress: ProgressLog) async -> Report {
     let clock = Stopwatch()
     // timeout(1) gives the hook a process group of its own, and so ends the programs that it has started, too.
-    let words = ["env", "--chdir", directory, "timeout", "--signal=KILL", "\(seconds)", path] + arguments
+    let words =
+      ["env", "--chdir", directory, "timeout", "--signal=KILL", "\(timeoutSeconds)", path] + arguments
     let ended: HostProgram.Result
     do throws(HostError) {
       ended = try await progress.whileWaiting(on: fleet, for: "the hook") { () async throws(HostError) in
-        try await HostProgram.runAside(words, input: result.compact + [10], seconds: seconds + 10)
+        try await HostProgram.runAside(words, input: result.compact + [10], seconds: timeoutSeconds + 10)
       }
     } catch {
       return failure("failed: \(error.message)", [])
@@ -66,8 +67,8 @@ public struct RolloutHook: Sendable {
       return Report()
     }
     return failure(
-      ended.status == 128 + 9 && clock.seconds >= seconds
-        ? "did not end within \(seconds) s" : "exited with \(ended.status)", lines)
+      ended.status == 128 + 9 && clock.seconds >= timeoutSeconds
+        ? "did not end within \(timeoutSeconds) s" : "exited with \(ended.status)", lines)
   }
 
   private func failure(_ text: String, _ output: [String]) -> Report {

@@ -39,8 +39,8 @@ public struct HostKeyPinning: Sendable {
     lines.append(([fleet.suggestions.retry] + pins).joined(separator: " \\\n  --pin "))
     return PinOffer(
       pins: offers.map { ($0.key.description, $0.value.shown.fingerprint) },
-      text: lines.joined(separator: "\n"),
-      listing: contradicted.isEmpty ? listing.dropFirst().joined(separator: "\n") : nil)
+      instructions: lines.joined(separator: "\n"),
+      promptText: contradicted.isEmpty ? listing.dropFirst().joined(separator: "\n") : nil)
   }
 
   /// Pins the host key of a node. Throws unless the key has this fingerprint.

@@ -61,7 +61,7 @@ struct KeyMaintenance: Sendable {
     let candidates = plan.nodes.filter { plan.removedSecrets[$0.name] != nil }
     let snapshot = await FleetSnapshot(querying: candidates, shell: fleet.shell)
     let removed = RemovedSecrets.find(on: candidates, snapshot: snapshot, store: fleet.secrets)
-    let nodes = candidates.filter { removed[$0.name]?.dueNames.isEmpty == false }
+    let nodes = candidates.filter { removed[$0.name]?.deletableNames.isEmpty == false }
     guard !nodes.isEmpty else { return }
     try await runUnderLeases(on: nodes) { node, _, context throws(ConnectionFailure) in
       // Only under the lease can the record no longer change.

@@ -3,7 +3,7 @@ public struct PinOffer: Sendable {
   /// The fingerprint that each node presents.
   public let pins: [(node: String, fingerprint: String)]
   /// The comparison with the operator's own known_hosts, and the command that pins the keys.
-  public let text: String
+  public let instructions: String
   /// The text to show before a prompt, or `nil` if the operator's own known_hosts contradicts a key.
-  public let listing: String?
+  public let promptText: String?
 }

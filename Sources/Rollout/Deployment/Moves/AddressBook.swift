@@ -17,7 +17,7 @@ struct AddressBook {
   }
 
   /// See `NodeChange.addresses`.
-  func record(of node: FleetNode) -> [String: [String]] {
+  func addressesKnown(to node: FleetNode) -> [String: [String]] {
     var peers: Set<IPAddress> = Set(node.profile.hosts.map(\.address.value))
     for (service, networks) in node.profile.services.flatMap(\.references) {
       for peer in runners[service] ?? [] where peers.count <= Self.mostPeers {

@@ -23,8 +23,8 @@ struct MoveCheck {
 
   /// The lines of the plan.
   var notes: [String] {
-    moves.map(\.service).filter { !$0.leaving.isEmpty && !$0.arriving.isEmpty }.map {
-      "\($0.name) moves from \($0.leaving.sorted().abridged) to \($0.arriving.sorted().abridged)"
+    moves.map(\.service).filter { !$0.leavingNodes.isEmpty && !$0.arrivingNodes.isEmpty }.map {
+      "\($0.name) moves from \($0.leavingNodes.sorted().abridged) to \($0.arrivingNodes.sorted().abridged)"
     } + outages.map { "outage: \($0.cause)" }
   }
 
@@ -34,26 +34,27 @@ struct MoveCheck {
     }
   }
 
-  private func gap(in service: Placement) -> String? {
-    let old: [Name] = service.leaving.intersection(service.serving).sorted()
-    guard let end = old.map(turn).max(), !service.after.isEmpty || !isRollback,
-      service.serving.isDisjoint(with: service.after), service.arriving.allSatisfy({ turn($0) >= end })
+  private func gap(in service: ServicePlacement) -> String? {
+    let old: [Name] = service.leavingNodes.intersection(service.servingNodes).sorted()
+    guard let end = old.map(turn).max(), !service.nodesAfter.isEmpty || !isRollback,
+      service.servingNodes.isDisjoint(with: service.nodesAfter),
+      service.arrivingNodes.allSatisfy({ turn($0) >= end })
     else { return nil }
     let stop: String = "\(service.name) stops on \(old.abridged)"
-    guard !service.arriving.isEmpty else {
+    guard !service.arrivingNodes.isEmpty else {
       return "\(stop), and no other node is known to serve it"
-        + (isRollback ? "" : "; deploy \(service.planned.sorted().abridged) too")
+        + (isRollback ? "" : "; deploy \(service.plannedNodes.sorted().abridged) too")
     }
-    return "\(stop) before it is ready on \(service.arriving.sorted().abridged), "
+    return "\(stop) before it is ready on \(service.arrivingNodes.sorted().abridged), "
       + (service.hasData
         ? "as it has data" : "as no order suits all services; run it on both nodes first")
   }
 
   private func earlyCall(_ move: ServiceMove) -> String? {
-    let service: Placement = move.service
-    let absent: Set<Name> = isRollback ? [] : service.planned.subtracting(service.after)
-    let new: [Name] = service.arriving.union(absent).sorted()
-    let switching: [Name] = move.callers.flatMap { $0.touched.intersection($0.serving) }.sorted()
+    let service: ServicePlacement = move.service
+    let absent: Set<Name> = isRollback ? [] : service.plannedNodes.subtracting(service.nodesAfter)
+    let new: [Name] = service.arrivingNodes.union(absent).sorted()
+    let switching: [Name] = move.callers.flatMap { $0.affectedNodes.intersection($0.servingNodes) }.sorted()
     for caller in switching {
       guard let late = new.first(where: { $0 != caller && turn($0) >= turn(caller) }) else { continue }
       return "\(caller) calls \(service.name) on \(late) before it runs there"
@@ -63,10 +64,11 @@ struct MoveCheck {
   }
 
   private func lateCall(_ move: ServiceMove) -> String? {
-    let service: Placement = move.service
+    let service: ServicePlacement = move.service
     let sequence = { (node: Name) -> Int? in plan.moves.snapshot[node]?.status?.release?.sequence }
-    for old in service.leaving.intersection(service.serving).sorted() where !service.after.isEmpty {
-      let late: [Name] = move.calling.sorted().filter { caller in
+    for old in service.leavingNodes.intersection(service.servingNodes).sorted()
+    where !service.nodesAfter.isEmpty {
+      let late: [Name] = move.callingNodes.sorted().filter { caller in
         if plan.options.nodes.contains(caller) { return caller != old && waves[caller] ?? -1 >= turn(old) }
         guard let own = sequence(caller), let other = sequence(old) else { return true }
         return isRollback ? own >= other : own <= other
@@ -82,11 +84,13 @@ struct MoveCheck {
   func report(in fleet: Fleet, suggestions: CommandSuggestions) -> Report {
     var report: Report = Report()
     for service in moves.map(\.service) where service.hasData {
-      guard let new = service.arriving.sorted().min(by: { turn($0) < turn($1) }) else { continue }
+      guard let new = service.arrivingNodes.sorted().min(by: { turn($0) < turn($1) }) else { continue }
       // A node cannot go back past its first release.
-      let staying: Set<Name> = isRollback && service.planned.count == 1 ? [] : service.planned
-      for old in service.running.subtracting(staying).union(service.running.intersection(service.leaving))
-        .sorted()
+      let staying: Set<Name> = isRollback && service.plannedNodes.count == 1 ? [] : service.plannedNodes
+      for old in service.runningNodes.subtracting(staying).union(
+        service.runningNodes.intersection(service.leavingNodes)
+      )
+      .sorted()
       where old != new && turn(old) >= turn(new) {
         let units: [String] = service.sockets.sorted() + service.units.sorted()
         let stop: String = "systemctl stop " + units.map(shellWord).joined(separator: " ")
@@ -94,7 +98,7 @@ struct MoveCheck {
           Diagnostic(
             MoveRules.twoCopies,
             "\(service.name) has data, and would start on \(new) while it runs on \(old)",
-            at: nil, help: "stop it first with `\(suggestions.run(stop, on: old.description))`",
+            at: nil, help: "stop it first with `\(suggestions.command(running: stop, on: old.description))`",
             severity: isRollback ? .warning : fleet.compatibility.severity(of: MoveRules.twoCopies),
             node: new.description))
       }

@@ -80,7 +80,7 @@ struct NewAddress: Sendable {
       return step != nil ? nil : ("does not have", "deploy \(owner.name) too; or \(skip)", replacesAnother)
     }
     if owner.profile.hasNetworkFiles.value {
-      guard !peers.isEmpty, step == nil || plan.options.reboot != .always else { return nil }
+      guard !peers.isEmpty, step == nil || plan.options.rebootPolicy != .always else { return nil }
       return (
         "does not yet have",
         "add the address on the machine first, as `deploy` does not apply network files; or \(skip)",

@@ -3,21 +3,21 @@ internal import RolloutPlanning
 
 /// A service that gains or loses nodes, and the nodes that have to follow it.
 struct ServiceMove: Sendable {
-  let service: Placement
+  let service: ServicePlacement
   /// The services that send it requests.
-  let callers: [Placement]
+  let callers: [ServicePlacement]
   /// The services that it sends requests to.
-  let providers: [Placement]
+  let providers: [ServicePlacement]
   /// Those of them that list its nodes, as a database lists its clients.
-  let gatekeepers: [Placement]
+  let gatekeepers: [ServicePlacement]
 
-  init(_ service: Placement, among all: [Placement]) {
-    let others: [Placement] = all.filter { $0.name != service.name }
-    let uses = { (one: Placement, other: Placement) -> Bool in
+  init(_ service: ServicePlacement, among all: [ServicePlacement]) {
+    let others: [ServicePlacement] = all.filter { $0.name != service.name }
+    let uses = { (one: ServicePlacement, other: ServicePlacement) -> Bool in
       one.references.contains(other.name) || one.requirements.contains(other.name)
     }
     // Of two services that name each other, the one in front has the clients.
-    let isBehind = { (other: Placement) -> Bool in
+    let isBehind = { (other: ServicePlacement) -> Bool in
       service.requirements.contains(other.name)
         || uses(service, other) && !other.requirements.contains(service.name)
           && !(other.hasClients && uses(other, service))
@@ -29,28 +29,33 @@ struct ServiceMove: Sendable {
   }
 
   /// The nodes that call it before the rollout.
-  var calling: Set<Name> { Set(callers.flatMap(\.before)) }
+  var callingNodes: Set<Name> { Set(callers.flatMap(\.nodesBefore)) }
 
   /// Two copies of its data must not take writes at the same time.
-  var forData: [Precedence] {
+  var dataPrecedences: [Precedence] {
     service.hasData
-      ? [Precedence(service.leaving.intersection(service.running), before: service.arriving)] : []
+      ? [Precedence(service.leavingNodes.intersection(service.runningNodes), before: service.arrivingNodes)]
+      : []
   }
 
   /// Without these, it cannot become ready on a new node.
-  var forStart: [Precedence] { [Precedence(Set(gatekeepers.flatMap(\.touched)), before: service.arriving)] }
+  var startPrecedences: [Precedence] {
+    [Precedence(Set(gatekeepers.flatMap(\.affectedNodes)), before: service.arrivingNodes)]
+  }
 
-  var forRequests: [Precedence] {
-    let start: Precedence = Precedence(service.arriving, before: Set(callers.flatMap(\.after)))
+  var requestPrecedences: [Precedence] {
+    let start: Precedence = Precedence(service.arrivingNodes, before: Set(callers.flatMap(\.nodesAfter)))
     // A node that goes back would start its stopped copy of the data again.
-    return service.hasData && !service.arriving.isEmpty
-      ? [start, Precedence(service.leaving, before: service.arriving)]
+    return service.hasData && !service.arrivingNodes.isEmpty
+      ? [start, Precedence(service.leavingNodes, before: service.arrivingNodes)]
       : [
-        Precedence(service.arriving, before: service.leaving), start,
-        Precedence(calling, before: service.leaving),
+        Precedence(service.arrivingNodes, before: service.leavingNodes), start,
+        Precedence(callingNodes, before: service.leavingNodes),
       ]
   }
 
   /// The firewall of a provider may have to admit a new node.
-  var forProviders: [Precedence] { [Precedence(Set(providers.flatMap(\.after)), before: service.arriving)] }
+  var providerPrecedences: [Precedence] {
+    [Precedence(Set(providers.flatMap(\.nodesAfter)), before: service.arrivingNodes)]
+  }
 }

@@ -15,7 +15,7 @@ struct NodeActivation: NodeOperation {
     // The countdown starts only when the installer has stopped the services, and waited for them.
     let silenceTimeout = node.stopSeconds + update.confirmationWindow + update.rollbackTimeout
     var startupClock: Stopwatch?
-    while deadline.seconds > 0 {
+    while deadline.remainingSeconds > 0 {
       let state = await Deadline(seconds: silenceTimeout).poll { try? await shell.switchState(on: node.host) }
       guard let state else { break }
       guard state.isRunning else { return (state, startupClock?.seconds ?? 0) }
@@ -32,14 +32,16 @@ struct NodeActivation: NodeOperation {
   /// Runs each task once the units that it needs are ready, and then starts the remaining units. Returns the first failure.
   func startUnits(runningBetween tasks: [PlannedTask]) async -> ReleaseFailure? {
     var pendingTasks = tasks[...]
-    while let units = pendingTasks.first?.units {
-      let stage = pendingTasks.prefix { $0.units == units }
+    while let units = pendingTasks.first?.awaitedUnits {
+      let stage = pendingTasks.prefix { $0.awaitedUnits == units }
       pendingTasks.removeFirst(stage.count)
       guard await waitUntilReady(units) else {
         return ReleaseFailure("\(units.abridged()) did not become ready")
       }
       if let failure = await runTasks(stage) { return failure }
-      if let failure = await continueSwitch(limitedTo: pendingTasks.first?.units ?? []) { return failure }
+      if let failure = await continueSwitch(limitedTo: pendingTasks.first?.awaitedUnits ?? []) {
+        return failure
+      }
     }
     return nil
   }

@@ -29,7 +29,7 @@ struct NodeHealth: NodeOperation {
     }
     let outcome = try await update.updater.waitUntilHealthy(wait)
     guard outcome.isDone else { return outcome }
-    return try await update.unitWatch.wait(until: deadline, steadiness: margin)
+    return try await update.unitWatch.waitForUnits(until: deadline, steadySeconds: margin)
   }
 
   /// Reports an error if an updated node is no longer healthy. A silent node is only a warning, because its quorum

@@ -29,11 +29,11 @@ struct NodePreparation: NodeOperation {
   }
 
   /// Runs trial instances one after the other, and returns the errors of the first that fails.
-  func runTrials(_ trials: [TwinTrial]) async throws(ConnectionFailure) -> Report {
+  func runTrials(_ trials: [TrialInstance]) async throws(ConnectionFailure) -> Report {
     for trial in trials {
       let leaseReport = try await context.renewLease(on: node)
       if leaseReport.hasErrors { return leaseReport }
-      let trialReport = try await trial.run(context)
+      let trialReport = try await trial.test(context: context)
       if trialReport.hasErrors { return trialReport }
     }
     return Report()
@@ -48,7 +48,7 @@ struct NodePreparation: NodeOperation {
       () throws(ConnectionFailure) in
       try await shell.upgrade(run: context.runName.text, on: node.host)
     }
-    var report = result.map { context.upgrades.add($0, of: node, context: context) } ?? Report()
+    var report = result.map { context.upgrades.record($0, of: node, context: context) } ?? Report()
     let message = result == nil ? "cannot upgrade" : "cannot finish its upgrade"
     report.merge(context.findings(for: outcome, on: node, message: message))
     return report

@@ -46,7 +46,7 @@ struct NodeReboot: NodeOperation {
   /// Reboots the node if it needs that or `--reboot always` is set, and waits until it is ready again.
   func rebootIfDue() async throws(ConnectionFailure) -> Report {
     let previous = try await shell.ask(node.host)
-    guard context.options.reboot == .always || previous.needsReboot else { return Report() }
+    guard context.options.rebootPolicy == .always || previous.needsReboot else { return Report() }
     log("reboots")
     let outcome = try await shell.reboot(node.host)
     guard outcome.isDone else { return context.findings(for: outcome, on: node, message: "cannot reboot") }

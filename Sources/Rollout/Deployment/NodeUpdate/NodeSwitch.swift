@@ -106,7 +106,7 @@ struct NodeSwitch: NodeOperation {
     // The countdown of an unconfirmed release must leave time to stay ready, and for the confirmation.
     let reserve = max(update.steadySeconds, NodeUpdate.marginSeconds) + NodeUpdate.marginSeconds
     try await retry(until: deadline) { () throws(ConnectionFailure) in
-      let timeout = step.isFirstRelease ? window : deadline.seconds - reserve
+      let timeout = step.isFirstRelease ? window : deadline.remainingSeconds - reserve
       return try await NodeHealth(update: update).waitUntilHealthy(
         timeout: timeout, startupSeconds: startupSeconds)
     }

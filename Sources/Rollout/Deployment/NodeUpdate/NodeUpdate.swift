@@ -22,9 +22,9 @@ final class NodeUpdate: Sendable {
   init(step: DeploymentStep, wave: RolloutPlan.Wave, plan: DeploymentPlan, context: ExecutionContext) {
     self.step = step
     self.context = context
-    unitWatch = UnitWatch(step, context: context)
+    unitWatch = UnitWatch(step: step, context: context)
     secretDelivery = SecretDelivery(step)
-    switchTasks = plan.tasks.filter { $0.units != nil && $0.node.name == step.node.name }
+    switchTasks = plan.tasks.filter { $0.awaitedUnits != nil && $0.node.name == step.node.name }
     let hasGrowingGroup = step.node.groups.contains { group in
       (plan.ordering.sizes[group.name.value] ?? .max) < group.voters.count
     }
@@ -32,7 +32,7 @@ final class NodeUpdate: Sendable {
       step: step, secrets: secretDelivery.archive,
       isWithoutMajority: wave.kind == .repair || !wave.interrupts.isEmpty || hasGrowingGroup,
       context: context,
-      firstUnits: switchTasks.first?.units ?? [], moving: plan.moves.unitOrder(on: step.node.name))
+      firstUnits: switchTasks.first?.awaitedUnits ?? [], moving: plan.moves.unitOrder(on: step.node.name))
     updater = step.node.driver.makeUpdater(for: request)
   }
 
@@ -41,7 +41,7 @@ final class NodeUpdate: Sendable {
 
   /// The seconds in which the release must be confirmed. A long steady time does not shorten the time to become ready.
   var confirmationWindow: Int {
-    let taskSeconds = switchTasks.reduce(0) { $0 + $1.task.declared.timeout.milliseconds / 1000 }
+    let taskSeconds = switchTasks.reduce(0) { $0 + $1.task.declaration.timeout.milliseconds / 1000 }
     let startSeconds = context.options.confirmationTimeout(for: step.node) * (switchTasks.isEmpty ? 1 : 2)
     return min(
       startSeconds + taskSeconds + max(0, steadySeconds - Self.marginSeconds), Self.maxConfirmationWindow)

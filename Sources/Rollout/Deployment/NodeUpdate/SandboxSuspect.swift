@@ -66,7 +66,7 @@ struct SandboxSuspect {
   ]
 
   /// `nil` if no line points to a directive that is in force, or to a container's program.
-  init?(_ sandbox: ServiceSandbox, journal: [String]) {
+  init?(sandbox: ServiceSandbox, journal: [String]) {
     // These are catatonit's words.
     if sandbox.isContainer, let found = journal.last(where: { $0.contains("failed to exec pid1") }) {
       line = found

@@ -11,24 +11,24 @@ struct ServiceSandbox {
   /// Whether a container takes the place of directives.
   let isContainer: Bool
 
-  init(_ service: Name, directives: [UnitFile.Directive], isContainer: Bool = false) {
+  init(service: Name, directives: [UnitFile.Directive], isContainer: Bool = false) {
     self.service = service
     self.directives = directives
     self.isContainer = isContainer
   }
 
-  init(_ service: Service, compatibility: Compatibility) {
+  init(service: Service, compatibility: Compatibility) {
     let directives = Hardening.directives(
       for: service.sandbox, identity: service.identity, ports: service.ports, compatibility: compatibility)
-    self.init(service.name.value, directives: directives.value ?? [])
+    self.init(service: service.name.value, directives: directives.value ?? [])
   }
 
   /// Finds the sandbox of a unit on a node. Returns `nil` unless imagegen generates the unit for a service.
   init?(unit: String, on node: Node) {
     guard let service = node.services.first(where: { $0.startedUnits.contains(unit) }) else { return nil }
     switch service.kind {
-    case .generated: self.init(service, compatibility: node.compatibility)
-    case .container: self.init(service.name.value, directives: [], isContainer: true)
+    case .generated: self.init(service: service, compatibility: node.compatibility)
+    case .container: self.init(service: service.name.value, directives: [], isContainer: true)
     case .existing, .files: return nil
     }
   }

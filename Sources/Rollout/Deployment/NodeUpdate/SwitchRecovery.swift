@@ -119,7 +119,8 @@ struct SwitchRecovery: NodeOperation {
       "then run `\(suggestions.removingOption("skip", values: [DeploymentOptions.trialInstanceRule]).retryAfterEdit)`"
     var help =
       diagnosis.sandboxSuspect.map { "\($0.cause); \($0.remedy), \(retry)" }
-      ?? outcome?.refusals.first?.help(suggestions) ?? "\(advice(for: diagnosis.failedUnits)), \(retry)"
+      ?? outcome?.refusals.first?.help(using: suggestions)
+      ?? "\(advice(for: diagnosis.failedUnits)), \(retry)"
     if let outcome, outcome.isAboutOtherUnits, node.services(withUnits: outcome.units).isEmpty {
       let arguments = outcome.units.map { " --allow-failed " + shellWord($0) }.joined()
       help += "; or accept the failure with `\(suggestions.retry)\(arguments)`"

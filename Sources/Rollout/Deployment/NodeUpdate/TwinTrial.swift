@@ -10,7 +10,7 @@ internal import RolloutPlanning
 internal import SystemdUnits
 
 /// Tries the staged release of a service beside the one that runs, before anything of the node stops.
-struct TwinTrial: Sendable {
+struct TrialInstance: Sendable {
   let step: DeploymentStep
   @Indirect private(set) var service: Service
   let twin: Twin
@@ -18,7 +18,7 @@ struct TwinTrial: Sendable {
   private var node: FleetNode { step.node }
 
   /// For the services that the step interrupts. One that is down has no requests to lose.
-  static func all(of step: DeploymentStep, options: DeploymentOptions) -> [TwinTrial] {
+  static func instances(for step: DeploymentStep, options: DeploymentOptions) -> [TrialInstance] {
     guard step.changesRelease, !step.isFirstRelease,
       !options.skippedRules.contains(DeploymentOptions.trialInstanceRule)
     else {
@@ -28,11 +28,11 @@ struct TwinTrial: Sendable {
       guard let twin = service.profile.twin, step.affectedServices?.contains(service.name) ?? true,
         step.answer == nil || step.runs(service)
       else { return nil }
-      return TwinTrial(step: step, service: service.profile, twin: twin)
+      return TrialInstance(step: step, service: service.profile, twin: twin)
     }
   }
 
-  func run(_ context: ExecutionContext) async throws(ConnectionFailure) -> Report {
+  func test(context: ExecutionContext) async throws(ConnectionFailure) -> Report {
     let name: Name = service.name.value
     context.log(
       "tests \(name) with a trial instance" + (service.dataDirectories.isEmpty ? "" : ", on its live data"),
@@ -54,7 +54,7 @@ struct TwinTrial: Sendable {
     case .failed(let reason, let journal):
       let suspect: SandboxSuspect? = context.logJournal(
         journal, of: twin.service.unit,
-        sandbox: ServiceSandbox(service, compatibility: node.profile.compatibility), on: node)
+        sandbox: ServiceSandbox(service: service, compatibility: node.profile.compatibility), on: node)
       message = "keeps its release, as the trial instance of \(name) has failed: \(reason)"
       remedy =
         suspect.map { "\($0.cause); \($0.remedy)" } ?? lack ?? step.socketAdvice(for: [name])

@@ -12,7 +12,7 @@ final class UnitWatch: Sendable {
   /// A unit may restart a few times while what it needs is restarting: this often, and for this many seconds.
   private static let (restarts, patience) = (3, 30)
 
-  init(_ step: DeploymentStep, context: ExecutionContext) { (self.step, self.context) = (step, context) }
+  init(step: DeploymentStep, context: ExecutionContext) { (self.step, self.context) = (step, context) }
 
   /// Notes what is failing anyway. No node has changed yet, so none of that is the rollout's doing.
   func recordBaseline() async throws(ConnectionFailure) {
@@ -27,12 +27,14 @@ final class UnitWatch: Sendable {
   /// Waits until no other unit is in trouble, or gives up on one.
   ///
   /// - Parameter steadiness: Seconds for which units are watched that were late to start.
-  func wait(until deadline: Deadline, steadiness: Int) async throws(ConnectionFailure) -> NodeShell.Outcome {
+  func waitForUnits(until deadline: Deadline, steadySeconds steadiness: Int) async throws(ConnectionFailure)
+    -> NodeShell.Outcome
+  {
     var first: [String: (restarts: Int, clock: Stopwatch)] = [:]
     var calm = Deadline(seconds: 0)
     while true {
       let troubles = try await troubles()
-      let isLate = deadline.seconds == 0
+      let isLate = deadline.remainingSeconds == 0
       let broken = troubles.filter { unit, trouble in
         guard case .restarting(let count, _) = trouble else { return trouble != .starting || isLate }
         let seen = first[unit] ?? (count, Stopwatch())
@@ -47,7 +49,7 @@ final class UnitWatch: Sendable {
         context.progress.updateWait(
           on: step.node.name, reason: "\(unit) to \(trouble == .starting ? "start" : "stay up")")
         if troubles.contains(where: { $0.value == .starting }) { calm = Deadline(seconds: steadiness) }
-      } else if calm.seconds == 0 || isLate {
+      } else if calm.remainingSeconds == 0 || isLate {
         return NodeShell.Outcome()
       }
       try? await Task.sleep(for: .seconds(1))
@@ -70,7 +72,7 @@ final class UnitWatch: Sendable {
   private func troubles() async throws(ConnectionFailure) -> [(key: String, value: UnitStates.Trouble)] {
     let earlier: UnitStates? = before.withLock { $0 }
     let now = try await context.shell.unitsNow(since: earlier, on: step.node.host)
-    let waived = context.options.allowedFailures.union(step.stops)
+    let waived = context.options.allowedFailures.union(step.stoppedUnits)
     return (earlier.map(now.troubles(since:)) ?? now.troubles)
       .filter { !waived.contains($0.key) }.sorted { $0.key < $1.key }
   }

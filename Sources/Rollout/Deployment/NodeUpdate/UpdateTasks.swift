@@ -37,7 +37,7 @@ struct UpdateTasks: Sendable {
       let known: [String] = status.services.map(\.unit) + status.idle
       services.removeAll { !known.isEmpty && !$0.units.isEmpty && !$0.units.contains(where: known.contains) }
     }
-    for task in services.flatMap(\.tasks) where task.declared.trigger == .afterUpdate {
+    for task in services.flatMap(\.tasks) where task.declaration.trigger == .afterUpdate {
       let report: Report = await context.runTask(task, on: node)
       guard !report.hasErrors else { return report }
     }

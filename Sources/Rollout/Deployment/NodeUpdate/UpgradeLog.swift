@@ -10,7 +10,7 @@ final class UpgradeLog: Sendable {
   private let results: Mutex<[Name: UpgradeResult]> = Mutex([:])
 
   /// Names every package, and warns of those that the node still lacks.
-  func add(_ result: UpgradeResult, of node: FleetNode, context: ExecutionContext) -> Report {
+  func record(_ result: UpgradeResult, of node: FleetNode, context: ExecutionContext) -> Report {
     results.withLock { $0[node.name] = result }
     if result.upgraded.isEmpty { context.log("has upgraded no package", on: node) }
     for package in result.upgraded { context.log("has upgraded \(package.text)", on: node) }
@@ -19,8 +19,8 @@ final class UpgradeLog: Sendable {
       let packages: [UpgradeResult.Package] = result.keptBack.filter { $0.isHeld == isHeld }
       guard !packages.isEmpty else { continue }
       let verb: String = isHeld ? "apt-mark unhold " : "apt-get -s install "
-      let command: String = context.suggestions.run(
-        verb + terminalSafe(packages.map(\.name).joined(separator: " ")), on: node.name.description)
+      let command: String = context.suggestions.command(
+        running: verb + terminalSafe(packages.map(\.name).joined(separator: " ")), on: node.name.description)
       report.merge(
         node.finding(
           HostRules.keptBack,

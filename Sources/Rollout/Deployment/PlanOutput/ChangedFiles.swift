@@ -15,7 +15,7 @@ struct ChangedFiles {
   }
 
   /// Most lines of the list.
-  static let limit = 20
+  static let lineLimit = 20
 
   /// In order of path.
   private let files: [File]
@@ -40,7 +40,7 @@ struct ChangedFiles {
       let group = open.remove(at: smallest)
       let depth = Self.directory(of: group).count
       let parts = group.grouped { $0.names.prefix(depth + 1) }
-      if parts.count > 1, open.count + closed.count + parts.count <= Self.limit {
+      if parts.count > 1, open.count + closed.count + parts.count <= Self.lineLimit {
         open += parts
       } else {
         closed.append(group)

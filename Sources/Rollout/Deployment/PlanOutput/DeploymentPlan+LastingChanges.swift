@@ -5,7 +5,7 @@ internal import FleetModel
 
 extension DeploymentPlan {
   /// Lines about what the nodes gain or lose besides files and units. Most of it does not go back with a release.
-  var lastingChanges: [String] {
+  var lastingChangeNotes: [String] {
     var lines: [String] = told { effect in
       let more: String = effect.dependencies.isEmpty ? "" : " (with \(effect.dependencies.abridged()))"
       return effect.packages.isEmpty ? [] : ["installs " + effect.packages.joined(separator: ", ") + more]
@@ -33,7 +33,7 @@ extension DeploymentPlan {
       $0.heldLines.map { "/\($0.path) \($0.stays ? "keeps" : "does not get") the line `\($0.line)`" }
     }
     return lines + dataLines
-      + tasks.filter(\.task.declared.isOneWay).map {
+      + tasks.filter(\.task.declaration.isOneWay).map {
         "task \($0.task.name) is one-way: a node that rolls back automatically runs with the new data"
       }
   }
@@ -42,11 +42,12 @@ extension DeploymentPlan {
     toldOfSteps { step in
       let name: Name = step.node.name
       let restored = restoredData(on: name)
-      let found = data.found(on: name).map {
+      let found = dataChanges.gainedDirectoriesWithData(on: name).map {
         restored.contains($0.path)
-          ? "moves the files in \($0.path) aside" : "uses the data that is in \($0.path), \($0.age)"
+          ? "moves the files in \($0.path) aside"
+          : "uses the data that is in \($0.path), \($0.lastWriteDescription)"
       }
-      return data.left(on: name).map { "leaves the data in \($0) behind" }
+      return dataChanges.pathsLeftBehind(on: name).map { "leaves the data in \($0) behind" }
         + found
         + emptyData(of: step).map { "\($0) starts empty" } + restored.map { "restores \($0)" }
     }
@@ -54,12 +55,12 @@ extension DeploymentPlan {
 
   /// Directories and databases.
   func emptyData(of step: DeploymentStep) -> [String] {
-    Set(data.empty(on: step.node.name) + (step.effect?.lackingData ?? []))
+    Set(dataChanges.emptyGainedPaths(on: step.node.name) + (step.effect?.lackingData ?? []))
       .subtracting(restoredData(on: step.node.name)).sorted()
   }
 
   func restoredData(on node: Name) -> [String] {
-    tasks.filter { $0.node.name == node }.flatMap { $0.restore?.lacking ?? [] }
+    tasks.filter { $0.node.name == node }.flatMap { $0.restore?.missingData ?? [] }
   }
 
   /// Each line once, behind the nodes that it holds for.

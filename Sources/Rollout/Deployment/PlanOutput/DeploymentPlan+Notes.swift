@@ -9,7 +9,7 @@ extension DeploymentPlan {
   var notes: [String] {
     let steps = orderedSteps
     var lines =
-      ChangedFiles(steps.filter { $0.currentRelease != nil }.compactMap(\.effect)).lines + lastingChanges
+      ChangedFiles(steps.filter { $0.currentRelease != nil }.compactMap(\.effect)).lines + lastingChangeNotes
     lines += Self.credits("now", steps.compactMap { $0.answer?.history.activation })
     if let commit = checkout.commit, !options.isResuming, snapshot != nil,
       steps.contains(where: \.changesRelease)
@@ -22,7 +22,7 @@ extension DeploymentPlan {
     let names = { (paths: (DeploymentStep) -> [String]) in
       Set(steps.flatMap { paths($0) }).sorted().joined(separator: ", ")
     }
-    let (replaced, restored) = (names(\.stayingSecrets), names(\.restoredSecrets))
+    let (replaced, restored) = (names(\.retainedSecrets), names(\.restoredSecrets))
     lines.append(
       "data and secrets are not rolled back"
         + (replaced.isEmpty ? "" : "; these keep their newer values: \(replaced)"))
@@ -38,7 +38,7 @@ extension DeploymentPlan {
     var (stale, rebuilt): (Set<String>, Set<String>) = ([], [])
     for step in orderedSteps where step.action == .install {
       guard let former = step.answer?.history.activation?.commit, step.effect != nil else { continue }
-      let changed: [TargetPath] = step.files.compactMap(TargetPath.init)
+      let changed: [TargetPath] = step.changedFiles.compactMap(TargetPath.init)
       let programs: [Program] = step.node.profile.services.flatMap(\.programs)
       if former == commit {
         let built: [TargetPath] =
@@ -47,7 +47,7 @@ extension DeploymentPlan {
           }
           + step.node.profile.services.flatMap(\.directories).filter { $0.build != nil }.map(\.path.value)
         rebuilt.formUnion(built.filter(changed.contains).map(\.description))
-      } else if checkout.numbersRelease, step.effect?.restarts.isEmpty == true,
+      } else if checkout.derivesVersionFromGit, step.effect?.restarts.isEmpty == true,
         step.effect?.reloads.isEmpty == true
       {
         stale.formUnion(
@@ -67,17 +67,17 @@ extension DeploymentPlan {
   private static func credits(_ label: String, _ changes: [NodeChange]) -> [String] {
     // Without a sequence, each node's system has a name of its own.
     changes.grouped { [$0.run.id, $0.to.sequence == nil ? $0.commit?.id : $0.to.version] }.map { same in
-      "\(label): \(Set(same.map(\.to.version)).sorted().abridged()), \(same[0].credit)"
+      "\(label): \(Set(same.map(\.to.version)).sorted().abridged()), \(same[0].attribution)"
     }
   }
 }
 
 extension DeploymentStep {
   /// Paths that the release adds, changes or removes.
-  var files: [String] { effect.map { ($0.added + $0.changed + $0.removed).map { "/" + $0 } } ?? [] }
+  var changedFiles: [String] { effect.map { ($0.added + $0.changed + $0.removed).map { "/" + $0 } } ?? [] }
 
   /// Names of the secrets that a rollback leaves as they are, although its release came with others.
-  var stayingSecrets: [String] {
+  var retainedSecrets: [String] {
     guard let rollbackTarget else { return [] }
     let recorded = answer?.history.secretsReplaced(since: rollbackTarget.release) ?? []
     return Set(recorded + node.secrets.names(of: rollbackTarget.details?.replacedSecrets ?? [])).sorted()

@@ -4,14 +4,14 @@ internal import FleetModel
 extension DeploymentPlan {
   /// Services whose clients the plan leaves without an answer: they have one node, and neither a twin nor a socket, or a
   /// socket that changes.
-  var outages: [Service] {
+  var servicesWithOutage: [Service] {
     orderedSteps.flatMap { step in
       step.node.services.filter { service in
         let own: Service = service.profile
         let isInterrupted: Bool =
           own.hasOutageKey
-          ? own.socketUnits.contains(where: step.restarts.contains)
-          : !own.ports.isEmpty && service.units.contains(where: step.restarts.contains)
+          ? own.socketUnits.contains(where: step.restartedUnits.contains)
+          : !own.ports.isEmpty && service.units.contains(where: step.restartedUnits.contains)
         return isInterrupted && singleNodeServices.contains(service.name) && step.runs(service)
       }.map(\.profile)
     }
@@ -19,7 +19,7 @@ extension DeploymentPlan {
 
   var outageNotes: [String] {
     let (moving, bare): ([Service], [Service]) = (
-      outages.filter(\.hasOutageKey), outages.filter { !$0.hasOutageKey }
+      servicesWithOutage.filter(\.hasOutageKey), servicesWithOutage.filter { !$0.hasOutageKey }
     )
     let notes: [String] = moving.map {
       "outage: the socket of \($0.name.value) changes, so requests fail during the restart"
@@ -40,7 +40,7 @@ extension DeploymentStep {
   /// What to look at first if one of these services fails with a socket that is new.
   func socketAdvice(for services: Set<Name>) -> String? {
     node.profile.services.first {
-      services.contains($0.name.value) && $0.socketUnits.contains(where: restarts.contains)
+      services.contains($0.name.value) && $0.socketUnits.contains(where: restartedUnits.contains)
     }.map {
       "let the program of \($0.name.value) take its socket from systemd or remove `socket`, or fix another cause"
     }

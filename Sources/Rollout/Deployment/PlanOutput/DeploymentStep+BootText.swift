@@ -6,21 +6,22 @@ internal import NodeConnections
 /// What a plan says of the reboot of a NixOS node, and of its way back.
 extension DeploymentStep {
   /// Parts of the next system that wait for a reboot, which this rollout does not do.
-  var dueBootChanges: [String] { isTrialBoot || mayReboot ? [] : systemPreview?.bootChanges ?? [] }
+  var pendingBootChanges: [String] { isTrialBoot || mayReboot ? [] : systemPreview?.bootChanges ?? [] }
 
-  var bootCells: [String] {
+  var bootNotes: [String] {
     let mounts: [String] = systemPreview?.mounts ?? []
     return
       (mounts.isEmpty ? [] : ["changes the mounts \(terminalSafe(mounts.joined(separator: ", ")))"])
-      + rebootCells
+      + rebootNotes
       + (systemPreview?.hasLockedDisks == true
         ? ["if it has to reboot, its disks may need their passphrase"] : [])
   }
 
-  private var rebootCells: [String] {
+  private var rebootNotes: [String] {
     guard let systemPreview, isTrialBoot else {
       if mayReboot { return node.system.isWholeSystem ? ["a failure needs the console"] : [] }
-      return dueBootChanges.isEmpty ? [] : ["reboot due for \(dueBootChanges.joined(separator: ", "))"]
+      return pendingBootChanges.isEmpty
+        ? [] : ["reboot due for \(pendingBootChanges.joined(separator: ", "))"]
     }
     let reasons = systemPreview.inhibitors + systemPreview.bootChanges.map { "new \($0)" }
     let why = reasons.isEmpty ? "" : " (\(terminalSafe(reasons.abridged())))"
@@ -31,7 +32,7 @@ extension DeploymentStep {
       + (systemPreview.countsDown ? [] : ["needs a reset if it is not reached"])
   }
 
-  var bootValue: JSONValue? {
+  var bootJSON: JSONValue? {
     systemPreview.map {
       .object([
         "trial": .bool(isTrialBoot), "once": .bool($0.bootsOnce), "countdown": .bool($0.countsDown),

@@ -50,31 +50,31 @@ public struct PlanJSON {
       "name": .string(step.node.name.description), "action": .string(action),
       "from": step.currentRelease.map { .string($0.version) }, "to": version.map { .string($0) },
       "release": step.targetDigest.isEmpty ? nil : .string(step.targetDigest),
-      "restarts": .strings(step.restarts),
-      "reloads": .strings(step.reloads), "stops": .strings(step.stops),
-      "restartsKnown": .bool(step.knowsRestarts), "files": .strings(step.files),
-      "adds": step.systemPreview.map { .strings($0.addedUnits) }, "boot": step.bootValue,
+      "restarts": .strings(step.restartedUnits),
+      "reloads": .strings(step.reloadedUnits), "stops": .strings(step.stoppedUnits),
+      "restartsKnown": .bool(step.knowsRestarts), "files": .strings(step.changedFiles),
+      "adds": step.systemPreview.map { .strings($0.addedUnits) }, "boot": step.bootJSON,
       "packages": .strings(ifAny: step.effect?.packages ?? []),
       "dependencies": .strings(ifAny: step.effect?.dependencies ?? []),
       "removedPackages": .strings(ifAny: step.effect?.removedPackages ?? []),
       "stayingPackages": .strings(ifAny: step.effect?.stayingPackages ?? []),
       "granted": .strings(ifAny: step.effect?.granted ?? []),
       "revoked": .strings(ifAny: step.effect?.revoked ?? []),
-      "leftData": .strings(ifAny: plan.data.left(on: step.node.name)),
+      "leftData": .strings(ifAny: plan.dataChanges.pathsLeftBehind(on: step.node.name)),
       "emptyData": .strings(ifAny: plan.emptyData(of: step)),
       "restoredData": .strings(ifAny: plan.restoredData(on: step.node.name)),
       "deployed": step.answer?.history.activation?.json,
-      "stayingSecrets": step.rollbackTarget == nil ? nil : .strings(step.stayingSecrets),
+      "stayingSecrets": step.rollbackTarget == nil ? nil : .strings(step.retainedSecrets),
       "restoredSecrets": step.rollbackTarget == nil ? nil : .strings(step.restoredSecrets),
       "secrets": .strings(step.changedSecrets), "tasks": .strings(plan.tasks(before: step).map(\.name)),
       "tasksAfter": .strings(ifAny: step.node.tasksAfterUpdate.map(\.name)),
       "twins": .strings(ifAny: plan.trialServices(of: step)), "heldLines": step.effect?.json["heldLines"],
-      "secretChanges": step.answer != nil && step.sendsSecrets ? SecretDelivery(step).value : nil,
+      "secretChanges": step.answer != nil && step.sendsSecrets ? SecretDelivery(step).json : nil,
     ])
   }
 
   private var interruptedServices: [Name] {
-    let restarting = plan.outages.map(\.name.value)
+    let restarting = plan.servicesWithOutage.map(\.name.value)
     return restarting + MoveCheck(plan).outages.map(\.service).filter { !restarting.contains($0) }
   }
 }

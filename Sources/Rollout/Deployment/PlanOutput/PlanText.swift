@@ -24,12 +24,14 @@ public struct PlanText {
     var lines = [plan.hasRollout ? size : "no release changes"] + plan.extraSteps.before
     var pendingTasks = plan.tasks
     for (index, wave) in waves.enumerated() {
-      lines += pendingTasks.take(before: wave).map { "task \($0.task.name) on \($0.node.name)" }
+      lines += pendingTasks.removeTasks(dueBefore: wave).map { "task \($0.task.name) on \($0.node.name)" }
       lines.append("\(index + 1). \(title(of: wave))")
       lines += plan.steps(in: wave).map { "     \(line(for: $0))" }
     }
     lines += restartNotes
-    lines += pendingTasks.filter { $0.units == nil }.map { "then: task \($0.task.name) on \($0.node.name)" }
+    lines += pendingTasks.filter { $0.awaitedUnits == nil }.map {
+      "then: task \($0.task.name) on \($0.node.name)"
+    }
     lines += closingNotes
     return lines.map { $0 + "\n" }.joined()
   }
@@ -59,7 +61,7 @@ public struct PlanText {
         "restarts are not known for \(countPhrase(unknownCount, noun: "node")): all services count as restarting there"
       )
     }
-    if plan.steps.values.contains(where: { !$0.dueBootChanges.isEmpty }) {
+    if plan.steps.values.contains(where: { !$0.pendingBootChanges.isEmpty }) {
       lines.append("no node reboots unless you add --reboot needed")
     }
     return lines
@@ -111,35 +113,35 @@ public struct PlanText {
 
   /// Returns the line that describes the step of one node.
   private func line(for step: DeploymentStep) -> String {
-    var cells = [step.node.name.description, step.change]
-    if step.changesRelease, step.isContentKnown, !plan.checkout.numbersRelease,
+    var cells = [step.node.name.description, step.summary]
+    if step.changesRelease, step.isContentKnown, !plan.checkout.derivesVersionFromGit,
       let sequence = step.targetRelease?.sequence,
       step.currentRelease?.sequence == sequence
     {
       cells.append("other content, same sequence")
     }
     let lists = [
-      ("restarts", step.restarts), ("reloads", step.reloads), ("stops", step.stops),
+      ("restarts", step.restartedUnits), ("reloads", step.reloadedUnits), ("stops", step.stoppedUnits),
       ("does not restart", step.activation?.skips ?? []), ("adds", step.systemPreview?.addedUnits ?? []),
     ]
     for (verb, units) in lists where !units.isEmpty {
       cells.append("\(verb) \(units.joined(separator: ", "))")
     }
-    if step.activation != nil, step.restarts.isEmpty, step.reloads.isEmpty {
+    if step.activation != nil, step.restartedUnits.isEmpty, step.reloadedUnits.isEmpty {
       cells.append("its dry run restarts nothing")
     }
     cells += plan.trialServices(of: step).map { "after a trial instance of \($0)" }
     cells += plan.tasks(before: step).map { "after task \($0.name)" }
-    cells += plan.tasks.filter { $0.units != nil && $0.node.name == step.node.name }.map {
+    cells += plan.tasks.filter { $0.awaitedUnits != nil && $0.node.name == step.node.name }.map {
       "with task \($0.task.name)"
     }
     cells += step.node.tasksAfterUpdate.map { "then task \($0.name)" }
     let led = step.node.services(ledIn: step.answer?.status).filter { step.interrupts(any: [$0]) }
     if !led.isEmpty { cells.append("leads \(led.sorted().listed) now") }
     if step.mayReboot, step.action != .reboot {
-      cells.append(plan.options.reboot == .always ? "reboots" : "reboots if needed")
+      cells.append(plan.options.rebootPolicy == .always ? "reboots" : "reboots if needed")
     }
-    cells += step.bootCells
-    return (cells + SecretDelivery(step).cells).joined(separator: "  ")
+    cells += step.bootNotes
+    return (cells + SecretDelivery(step).planCells).joined(separator: "  ")
   }
 }

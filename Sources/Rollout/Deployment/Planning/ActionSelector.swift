@@ -27,7 +27,7 @@ struct ActionSelector {
   /// The paths of the secrets that the action adds or replaces.
   var changedSecrets: [String] {
     guard options.sendsSecrets, let answer else { return [] }
-    let paths = node.secrets.changed(on: answer)
+    let paths = node.secrets.changedPaths(given: answer)
     if options.goal == .release || runsBuiltRelease { return paths }
     // The active release does not know the secrets of a later one.
     return paths.filter { answer.secrets[$0] != nil }
@@ -40,7 +40,7 @@ struct ActionSelector {
   private var releaseAction: DeploymentStep.Action? {
     guard runsBuiltRelease, status?.isSettled == true, answer?.isRemoved == false,
       answer?.isBorrowed == false,
-      options.overwrittenLines(of: node).isEmpty, !isAwaited
+      options.overwrittenLinePrefixes(for: node).isEmpty, !isAwaited
     else { return .install }
     return changedSecrets.isEmpty ? nil : .secrets
   }
@@ -62,7 +62,8 @@ struct ActionSelector {
   }
 
   private var rebootAction: DeploymentStep.Action? {
-    let isDue = options.reboot == .always || options.reboot == .needed && answer?.needsReboot == true
+    let isDue =
+      options.rebootPolicy == .always || options.rebootPolicy == .needed && answer?.needsReboot == true
     return isDue ? .reboot : nil
   }
 

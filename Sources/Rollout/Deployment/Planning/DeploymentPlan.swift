@@ -40,7 +40,7 @@ public struct DeploymentPlan: Sendable {
   /// The keys to replace before and after the steps.
   let keyHandover: KeyHandover
   let removedSecrets: [Name: RemovedSecrets]
-  @Indirect private(set) var data: DataChanges
+  @Indirect private(set) var dataChanges: DataChanges
   /// The findings of the checks. A plan with errors must not be executed.
   public internal(set) var report: Report = .init()
 
@@ -50,7 +50,7 @@ public struct DeploymentPlan: Sendable {
   var unchangedNodes: [Name] { options.nodes.filter { steps[$0] == nil }.sorted() }
 
   /// Whether any of the tasks follows the last node of its service.
-  var hasFinalTasks: Bool { tasks.contains { $0.task.declared.trigger == .afterRollout } }
+  var hasFinalTasks: Bool { tasks.contains { $0.task.declaration.trigger == .afterRollout } }
 
   /// Returns the after-rollout tasks that can run, each with the node that runs it.
   func finalTasks() -> [FinalTask] {
@@ -90,7 +90,8 @@ public struct DeploymentPlan: Sendable {
         || snapshot?[node.name]?.history.owesTasks == true
       let renewed = node.services(withUnits: node.restartedUnits(forSecrets: step?.changedSecrets ?? []))
       return node.services.filter { isOwing || renewed.contains($0.name) }.flatMap { service in
-        service.tasks.filter { $0.declared.trigger == .afterRollout && seen.insert($0.name).inserted }.map {
+        service.tasks.filter { $0.declaration.trigger == .afterRollout && seen.insert($0.name).inserted }.map
+        {
           FinalTask(task: $0, service: service.name, node: node)
         }
       }
@@ -98,7 +99,7 @@ public struct DeploymentPlan: Sendable {
   }
 
   /// Whether it begins or finishes a rollout. New secrets and reboots do not hide which release can be taken back.
-  var isRollout: Bool {
+  var isRecorded: Bool {
     steps.values.contains { $0.action == .install }
       || options.goal == .release && hasFinalTasks
         && (previousRollout?.isComplete == false || !steps.values.contains { $0.action == .secrets })
@@ -118,13 +119,13 @@ public struct DeploymentPlan: Sendable {
       return !status.down.contains(where: service.units.contains)
         && (status.services.isEmpty || status.services.contains { service.units.contains($0.unit) })
     }.flatMap(\.tasks).filter {
-      $0.declared.trigger == .beforeUpdate
-        && (isUpdate || !$0.declared.otherSteps.isDisjoint(with: step.taskTriggers))
+      $0.declaration.trigger == .beforeUpdate
+        && (isUpdate || !$0.declaration.otherSteps.isDisjoint(with: step.taskTriggers))
     }
   }
 
   /// Returns whether every node of the fleet has the built release once the plan is executed.
-  func completes(_ fleet: Fleet) -> Bool {
+  func updatesAllNodes(of fleet: Fleet) -> Bool {
     options.goal == .release && snapshot != nil && options.nodes.count == fleet.roster.count
   }
 
@@ -143,16 +144,16 @@ public struct DeploymentPlan: Sendable {
 
   /// The lines that describe the work on keys and secrets before and after the rollout.
   var extraSteps: (before: [String], after: [String]) {
-    let deletions = removedSecrets.filter { !$0.value.dueNames.isEmpty }.sorted { $0.key < $1.key }
-      .grouped(by: \.value.dueNames).map { same in
-        "then: \(same.map(\.key).abridged): deletes \(same[0].value.dueNames.joined(separator: ", ")), which no kept release needs"
+    let deletions = removedSecrets.filter { !$0.value.deletableNames.isEmpty }.sorted { $0.key < $1.key }
+      .grouped(by: \.value.deletableNames).map { same in
+        "then: \(same.map(\.key).abridged): deletes \(same[0].value.deletableNames.joined(separator: ", ")), which no kept release needs"
       }
-    return (keyHandover.linesBefore, keyHandover.linesAfter + deletions)
+    return (keyHandover.linesBeforeSteps, keyHandover.linesAfterSteps + deletions)
   }
 
   /// Returns the names of the services that the step first tests with a trial instance.
   func trialServices(of step: DeploymentStep) -> [String] {
-    TwinTrial.all(of: step, options: options).map(\.service.name.value.description)
+    TrialInstance.instances(for: step, options: options).map(\.service.name.value.description)
   }
 
   /// Returns the steps of the nodes in a wave.

@@ -29,14 +29,14 @@ struct DeploymentStep: PlannedChange, Sendable {
   /// Paths of the secrets that change.
   let changedSecrets: [String]
   /// The node's dry run of its next bundle.
-  @Indirect var preview: NodePreview?
+  @Indirect var bundlePreview: NodePreview?
   /// The node's dry run of its next NixOS system.
   @Indirect private(set) var systemPreview: SystemPreview?
   /// Running services that restart with the units of that preview, which does not name them.
   private var dependants: [String] = []
   /// Directories into which the operator has copied the data that another one leaves behind.
-  var copiedData: [String] = []
-  private let reboot: DeploymentOptions.RebootPolicy
+  var copiedDataDirectories: [String] = []
+  private let rebootPolicy: DeploymentOptions.RebootPolicy
 
   /// Creates the step that takes a node to the goal. Returns `nil` if the node needs no change.
   ///
@@ -50,7 +50,7 @@ struct DeploymentStep: PlannedChange, Sendable {
     guard let action = selector.action else { return nil }
     self.action = action
     changedSecrets = selector.changedSecrets
-    reboot = options.reboot
+    rebootPolicy = options.rebootPolicy
     self.node = node
     self.answer = answer
   }
@@ -91,14 +91,14 @@ struct DeploymentStep: PlannedChange, Sendable {
   /// Whether the node boots its next system instead of switching to it.
   var isTrialBoot: Bool {
     guard let systemPreview else { return false }
-    return reboot == .always
-      || reboot == .needed && !(systemPreview.inhibitors + systemPreview.bootChanges).isEmpty
+    return rebootPolicy == .always
+      || rebootPolicy == .needed && !(systemPreview.inhibitors + systemPreview.bootChanges).isEmpty
   }
 
   /// Whether the node reboots after its confirmation, or will if it then needs to.
   var mayReboot: Bool {
     let mayNeed = answer?.needsReboot != false || changesSystem && systemPreview == nil
-    return !isTrialBoot && (reboot == .always || reboot == .needed && mayNeed)
+    return !isTrialBoot && (rebootPolicy == .always || rebootPolicy == .needed && mayNeed)
   }
 
   /// The release that the node has.
@@ -122,10 +122,12 @@ struct DeploymentStep: PlannedChange, Sendable {
   var changesRelease: Bool { action == .install && targetRelease?.isSame(as: currentRelease) == false }
 
   /// Whether changed content can be told from renewed certificates, which earlier installers cannot do.
-  var isContentKnown: Bool { node.system.isWholeSystem || currentRelease?.content != nil || !files.isEmpty }
+  var isContentKnown: Bool {
+    node.system.isWholeSystem || currentRelease?.content != nil || !changedFiles.isEmpty
+  }
 
   /// The changes that the release or the rollback makes, according to the node.
-  var effect: ReleasePlan? { preview?.plan ?? rollbackTarget?.details?.plan }
+  var effect: ReleasePlan? { bundlePreview?.plan ?? rollbackTarget?.details?.plan }
 
   var activation: SystemPreview.Activation? { isTrialBoot ? nil : systemPreview?.activation }
 
@@ -145,7 +147,7 @@ struct DeploymentStep: PlannedChange, Sendable {
   }
 
   /// Units that are known to restart.
-  var restarts: [String] {
+  var restartedUnits: [String] {
     if case .restart(let units) = action { return units }
     let changed = effect?.restarts ?? activation?.restarts ?? []
     return isFirstRelease
@@ -153,10 +155,10 @@ struct DeploymentStep: PlannedChange, Sendable {
   }
 
   /// Units that are reloaded, and go on running.
-  var reloads: [String] { isFirstRelease ? [] : effect?.reloads ?? activation?.reloads ?? [] }
+  var reloadedUnits: [String] { isFirstRelease ? [] : effect?.reloads ?? activation?.reloads ?? [] }
 
   /// Units that the node no longer has afterwards.
-  var stops: [String] { effect?.stops ?? activation?.stops ?? [] }
+  var stoppedUnits: [String] { effect?.stops ?? activation?.stops ?? [] }
 
   /// Whether nothing but `restarts` restarts. A release that is unconfirmed or half installed may still go either way.
   var knowsRestarts: Bool {
@@ -180,12 +182,12 @@ struct DeploymentStep: PlannedChange, Sendable {
   /// Services that restart, or are down and have to come up. `nil` if any of them may be interrupted, as also by a
   /// unit that stops for good or returns to the host: the profile no longer says whose that was.
   var restartingServices: Set<Name>? {
-    guard knowsRestarts, stops.isEmpty, effect?.returningUnits.isEmpty != false else { return nil }
-    return node.services(withUnits: restarts + (answer?.status?.broken ?? []))
+    guard knowsRestarts, stoppedUnits.isEmpty, effect?.returningUnits.isEmpty != false else { return nil }
+    return node.services(withUnits: restartedUnits + (answer?.status?.broken ?? []))
   }
 
   /// The services that restart or reload. New files may break either, so both change node by node.
-  var affectedServices: Set<Name>? { restartingServices?.union(node.services(withUnits: reloads)) }
+  var affectedServices: Set<Name>? { restartingServices?.union(node.services(withUnits: reloadedUnits)) }
 
   /// Returns whether the step may interrupt any of these services.
   func interrupts(any services: Set<Name>) -> Bool {
@@ -201,11 +203,11 @@ struct DeploymentStep: PlannedChange, Sendable {
   /// The line that is logged when the step begins.
   var announcement: String {
     if case .restart(let units) = action { return "restarts \(units.joined(separator: ", "))" }
-    return "\(isTrialBoot ? "reboots" : "switches"): \(change)"
+    return "\(isTrialBoot ? "reboots" : "switches"): \(summary)"
   }
 
   /// A summary of the step, such as `0.1.0 -> 0.2.0`.
-  var change: String {
+  var summary: String {
     let missingRelease = node.isDamaged ? "a damaged release " : "no release "
     let from = currentRelease.map { $0.version + " " } ?? (answer == nil ? "" : missingRelease)
     switch action {

@@ -32,7 +32,8 @@ struct FactGatherer {
     // The hosts of a lab have the clock of the operator's machine.
     if fleet.secrets.isOfLab { options.skippedRules.append(NodeRule.clockSource.rawValue) }
     let checkout = Checkout(
-      directory: fleet.profileDirectory, flake: fleet.ownFlakeDirectory, release: fleet.model.release.commit)
+      directory: fleet.profileDirectory, flakeDirectory: fleet.ownFlakeDirectory,
+      releaseCommit: fleet.model.release.commit)
     let previous = try PreviousRollout(
       readingFrom: fleet.recordDirectory, isResuming: options.isResuming, suggestions: fleet.suggestions)
     if options.isResuming { options.nodes = options.nodes.filter { previous.record?[$0] != nil } }
@@ -79,7 +80,7 @@ struct FactGatherer {
     } else {
       facts.data = DataChanges()
     }
-    facts.nixWarnings = await flake.report
+    facts.nixWarnings = await flake.nixWarnings
   }
 
   // MARK: Nodes
@@ -161,16 +162,16 @@ struct FactGatherer {
 
     var keys = try CheckoutKeys(fleet.secrets)
     keys.isDowngrade = options.allowsDowngrade
-    var report = keys.findings(facts.nodes, snapshot: snapshot, suggestions: fleet.suggestions)
+    var report = keys.trustFindings(for: facts.nodes, snapshot: snapshot, suggestions: fleet.suggestions)
     if options.sendsSecrets, !options.allowsDowngrade {
       report.merge(UncommittedFiles(of: fleet.secrets).report)
     }
     guard !report.hasErrors, !options.secrets.restored.isEmpty else { return report }
 
-    let values = NodeValues(facts.selectedNodes, snapshot: snapshot, of: fleet)
+    let values = NodeSecretReader(nodes: facts.selectedNodes, snapshot: snapshot, fleet: fleet)
     guard !values.report.hasErrors else { return values.report }
     for name in options.secrets.restored.sorted() {
-      store.restore(try await values.replaced(name, store: store))
+      store.restore(try await values.fetchPreviousValues(of: name, store: store))
     }
     if let error = facts.nodes.loadSecrets(from: store) { throw error }
     return report
@@ -182,7 +183,7 @@ struct FactGatherer {
     facts.keyHandover = handover
     facts.removedSecrets = RemovedSecrets.find(
       on: facts.selectedNodes, snapshot: snapshot, store: fleet.secrets)
-    handover.apply(to: &facts.nodes, onlyTrust: options.secrets.isOnlyTrust)
+    handover.assignAuthorityFiles(to: &facts.nodes, isTrustRollout: options.secrets.sendsOnlyTrustFiles)
   }
 
   // MARK: Releases

@@ -30,7 +30,7 @@ struct PlanChecker {
     return [
       checkReplacedAuthorities(),
       facts.releaseFindings,
-      OwnFlakeCheck(skipped: plan.options.skippedRules, suggestions: suggestions).report(
+      OwnFlakeCheck(skippedRules: plan.options.skippedRules, suggestions: suggestions).report(
         on: plan.steps.values),
       checkDependencyCycle(),
       facts.systemBuildFindings,
@@ -83,17 +83,19 @@ struct PlanChecker {
   /// Reports an outdated checkout, except for nodes that already refuse the release's sequence.
   private func checkCheckout(after sequenceFindings: Report) -> Report {
     let refusedSteps = plan.orderedSteps.filter { step in
-      step.preview?.refusals.contains { $0.rule == .floor } == true
+      step.bundlePreview?.refusals.contains { $0.rule == .floor } == true
     }
     let refusingNodes =
       sequenceFindings.errors.diagnostics.compactMap(\.node) + refusedSteps.map(\.node.name.description)
-    return CheckoutCheck(plan: plan, fleet: fleet, suggestions: suggestions, refusing: Set(refusingNodes))
-      .report
+    return CheckoutCheck(
+      plan: plan, fleet: fleet, suggestions: suggestions, refusingNodes: Set(refusingNodes)
+    )
+    .report
   }
 
   /// Reports new addresses in the profiles that their machines do not have.
   private func checkNewAddresses() -> Report {
-    plan.moves.addresses.reduce(into: Report()) { report, address in
+    plan.moves.newAddresses.reduce(into: Report()) { report, address in
       report.merge(address.findings(in: plan, of: fleet, suggestions: suggestions))
     }
   }

@@ -6,28 +6,28 @@ internal import RolloutPlanning
 
 /// A task that runs once in a rollout, and its place there.
 struct PlannedTask: Sendable {
-  enum Moment: Hashable, Sendable {
+  enum Timing: Hashable, Sendable {
     /// Before the first of these nodes changes.
     case before(Set<Name>)
     /// In the switch of its node: once these units run, and before the others start. An app shares that node with a database
     /// that is new, or gets a new password.
-    case within(units: [String])
-    case last
+    case duringSwitch(afterUnits: [String])
+    case afterRollout
   }
 
   let task: NodeTask
   let node: FleetNode
-  let moment: Moment
+  let timing: Timing
   /// Whether it tells a service that ran before of new secrets, and so has to tell it of the old ones after a way back.
   var passesSecrets: Bool = false
   var restore: PlannedRestore?
 
   /// The units that it waits for in a switch.
-  var units: [String]? { if case .within(let units) = moment { units } else { nil } }
+  var awaitedUnits: [String]? { if case .duringSwitch(let units) = timing { units } else { nil } }
 
   /// Whether it runs in the release that is staged. Any other task belongs beside its running service, which a container's does
   /// only without a view of the release.
-  var usesStagedRelease: Bool { task.declared.trigger == .beforeRollout || restore != nil }
+  var usesStagedRelease: Bool { task.declaration.trigger == .beforeRollout || restore != nil }
 
   /// Restores come first, and then the tasks after the rollout: they make the accounts that a migration needs.
   static func all(of plan: DeploymentPlan) -> [PlannedTask] {
@@ -67,12 +67,14 @@ struct PlannedTask: Sendable {
         early[step.node.name, default: []].append(required)
       }
     }
-    let restores: [PlannedTask] = plan.options.data == .restore ? changing.flatMap(PlannedRestore.tasks) : []
+    let restores: [PlannedTask] =
+      plan.options.dataChoice == .restore ? changing.flatMap(PlannedRestore.tasks) : []
     let restoring = { (node: FleetNode) -> [String] in
-      restores.last { $0.node.name == node.name }?.units ?? []
+      restores.last { $0.node.name == node.name }?.awaitedUnits ?? []
     }
     let within = { (node: FleetNode) in
-      Moment.within(units: Set((early[node.name] ?? []).flatMap(\.units) + restoring(node)).sorted())
+      Timing.duringSwitch(
+        afterUnits: Set((early[node.name] ?? []).flatMap(\.units) + restoring(node)).sorted())
     }
     let after: [PlannedTask] = owed.map { finalTask in
       let task = finalTask.task
@@ -82,13 +84,14 @@ struct PlannedTask: Sendable {
         || node.services(withUnits: restoring(node)).contains(service)
       {
         return PlannedTask(
-          task: task, node: node, moment: within(node), passesSecrets: told.contains(service))
+          task: task, node: node, timing: within(node), passesSecrets: told.contains(service))
       }
       let tier: Int = plan.ordering.tiers[node.name] ?? 0
       let waiting: [Name] = steps.map(\.node).filter {
         $0.remoteDependencies.contains(service) && plan.ordering.tiers[$0.name] ?? 0 > tier
       }.map(\.name)
-      return PlannedTask(task: task, node: node, moment: waiting.isEmpty ? .last : .before(Set(waiting)))
+      return PlannedTask(
+        task: task, node: node, timing: waiting.isEmpty ? .afterRollout : .before(Set(waiting)))
     }
     return restores + after
       + due.map { task, service, step in
@@ -98,7 +101,7 @@ struct PlannedTask: Sendable {
           !step.newRequirements(of: service).isEmpty || !restoring(step.node).isEmpty
           || rekeyed(step, service).contains { told.contains($0.name) }
         return PlannedTask(
-          task: task, node: step.node, moment: waits ? within(step.node) : .before(Set(nodes)))
+          task: task, node: step.node, timing: waits ? within(step.node) : .before(Set(nodes)))
       }
   }
 
@@ -108,7 +111,7 @@ struct PlannedTask: Sendable {
   {
     let tasks = { (node: FleetNode) in
       node.services.flatMap { service in
-        service.tasks.filter { $0.declared.trigger == .beforeRollout }.map { (task: $0, service: service) }
+        service.tasks.filter { $0.declaration.trigger == .beforeRollout }.map { (task: $0, service: service) }
       }
     }
     var seen: Set<String> = []
@@ -118,13 +121,14 @@ struct PlannedTask: Sendable {
       let effect: ReleasePlan? = plan.steps[node.name]?.effect
       for (task, service) in tasks(node) {
         let isKept: Bool =
-          effect.map { !($0.added + $0.changed).contains(service.profile.stamp(of: task.declared)) } ?? false
+          effect.map { !($0.added + $0.changed).contains(service.profile.stamp(of: task.declaration)) }
+          ?? false
         if isKept || node.release?.isActive(in: status) == true { seen.insert(task.name) }
       }
     }
     return changing.flatMap { step in
       // A backup may be older than the last migration.
-      let isRestored: Bool = plan.options.data == .restore && !PlannedRestore.tasks(of: step).isEmpty
+      let isRestored: Bool = plan.options.dataChoice == .restore && !PlannedRestore.tasks(of: step).isEmpty
       return tasks(step.node).filter { seen.insert($0.task.name).inserted || isRestored }.map {
         ($0.task, $0.service, step)
       }
@@ -165,14 +169,14 @@ extension FleetNode {
 }
 
 extension FleetNode.Service {
-  fileprivate var hasFinalTask: Bool { tasks.contains { $0.declared.trigger == .afterRollout } }
+  fileprivate var hasFinalTask: Bool { tasks.contains { $0.declaration.trigger == .afterRollout } }
 }
 
 extension [PlannedTask] {
   /// Removes and returns those that have to run before a wave.
-  mutating func take(before wave: RolloutPlan.Wave) -> [PlannedTask] {
+  mutating func removeTasks(dueBefore wave: RolloutPlan.Wave) -> [PlannedTask] {
     let isDue = { (planned: PlannedTask) -> Bool in
-      if case .before(let nodes) = planned.moment {
+      if case .before(let nodes) = planned.timing {
         wave.nodes.contains(where: nodes.contains)
       } else {
         false

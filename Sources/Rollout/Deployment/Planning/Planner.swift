@@ -22,11 +22,13 @@ struct Planner {
       var step = DeploymentStep(
         node, answer: facts.snapshot?[node.name], rollbackTarget: facts.rollbackTargets[node.name],
         options: options, isAwaited: awaitedNodes.contains(node.name))
-      step?.preview = facts.bundlePreviews[node.name]
+      step?.bundlePreview = facts.bundlePreviews[node.name]
       if let preview = facts.systemPreviews[node.name] { step?.addSystemPreview(preview) }
       steps[node.name] = step
     }
-    for directory in facts.data?.copies ?? [] { steps[directory.node]?.copiedData.append(directory.path) }
+    for directory in facts.data?.copies ?? [] {
+      steps[directory.node]?.copiedDataDirectories.append(directory.path)
+    }
   }
 
   /// Orders the steps into waves and places the tasks. The plan is not checked yet.
@@ -45,7 +47,7 @@ struct Planner {
       schedule: schedule(services: services, ordering: ordering), moves: moves,
       singleNodeServices: Set(singleNodeServices), hasDependencyCycle: tiers == nil,
       keyHandover: facts.keyHandover,
-      removedSecrets: facts.removedSecrets, data: facts.data ?? DataChanges())
+      removedSecrets: facts.removedSecrets, dataChanges: facts.data ?? DataChanges())
     plan.tasks = PlannedTask.all(of: plan)
     return plan
   }
@@ -85,9 +87,10 @@ struct Planner {
   /// stays when it fails, so the next rollout has to wait for it again.
   private func awaitedNodes() -> Set<Name> {
     guard let snapshot = facts.snapshot else { return [] }
-    let unfinishedMoves = Placement.all(on: fleet.nodes, snapshot: snapshot, steps: [:]).filter { service in
-      !service.isCluster && !service.serving.isSubset(of: service.planned)
+    let unfinishedMoves = ServicePlacement.all(on: fleet.nodes, snapshot: snapshot, steps: [:]).filter {
+      service in
+      !service.isCluster && !service.servingNodes.isSubset(of: service.plannedNodes)
     }
-    return Set(unfinishedMoves.flatMap { $0.planned.subtracting($0.serving) })
+    return Set(unfinishedMoves.flatMap { $0.plannedNodes.subtracting($0.servingNodes) })
   }
 }

@@ -13,24 +13,24 @@ struct ReleaseInspector: Sendable {
 
   private enum SystemResult {
     case preview(SystemPreview)
-    case buildError(FlakeFailure)
+    case buildError(FlakeError)
     case nodeError(Report)
   }
 
-  private var nixJobs: Int { FleetFlake.width(jobs: options.jobs) }
+  private var nixJobs: Int { FleetFlake.concurrencyLimit(jobs: options.jobs) }
 
   /// Evaluates the system of each NixOS node that has answered, and stores it as the node's release.
   func evaluateSystems(of nodes: inout [FleetNode], snapshot: FleetSnapshot) async -> Report {
     let pendingNodes = nodes.filter { $0.hasRelease && $0.release == nil && snapshot[$0.name] != nil }
     let results = await pendingNodes.mapConcurrently(maxConcurrent: nixJobs) {
-      node -> Result<BuiltRelease?, FlakeFailure> in
-      do throws(FlakeFailure) {
+      node -> Result<BuiltRelease?, FlakeError> in
+      do throws(FlakeError) {
         return .success(try await node.driver.evaluateRelease(of: node.name, in: flake))
       } catch {
         return .failure(error)
       }
     }
-    var errors: [Name: FlakeFailure] = [:]
+    var errors: [Name: FlakeError] = [:]
     for index in nodes.indices {
       switch results[nodes[index].name] {
       case nil: break
@@ -38,8 +38,9 @@ struct ReleaseInspector: Sendable {
       case .failure(let error): errors[nodes[index].name] = error
       }
     }
-    var report = FlakeFailure.report(errors, suggestions: fleet.suggestions)
-    if pendingNodes.contains(where: { $0.system.output == .nixos }), let warning = flake.warning {
+    var report = FlakeError.report(for: errors, suggestions: fleet.suggestions)
+    if pendingNodes.contains(where: { $0.system.output == .nixos }), let warning = flake.unpinnedInputsWarning
+    {
       report.add(warning)
     }
     return report
@@ -78,7 +79,7 @@ struct ReleaseInspector: Sendable {
       }
     }
     var previews: [Name: SystemPreview] = [:]
-    var buildErrors: [Name: FlakeFailure] = [:]
+    var buildErrors: [Name: FlakeError] = [:]
     var nodeErrors: [Name: Report] = [:]
     for (name, result) in results.compactMapValues(\.self) {
       switch result {
@@ -87,7 +88,7 @@ struct ReleaseInspector: Sendable {
       case .nodeError(let report): nodeErrors[name] = report
       }
     }
-    var findings = FlakeFailure.report(buildErrors, suggestions: fleet.suggestions)
+    var findings = FlakeError.report(for: buildErrors, suggestions: fleet.suggestions)
     findings.merge(Report(nodeErrors))
     return (previews, findings)
   }
@@ -101,8 +102,8 @@ struct ReleaseInspector: Sendable {
       return .preview(preview)
     }
     progress.updateWait(on: node.name, reason: "Nix to build its system", logsChange: false)
-    do throws(FlakeFailure) {
-      try await flake.build(node.name) { remainingWork in
+    do throws(FlakeError) {
+      try await flake.buildSystem(of: node.name) { remainingWork in
         progress.updateWait(
           on: node.name, reason: "Nix to build its system: \(remainingWork)", logsChange: false)
       }

@@ -38,7 +38,7 @@ struct PreviousRollout: Sendable {
       throw CommandFailure(
         status: .findings,
         message:
-          "another checkout has changed the nodes since that rollout: \(change.to.version) was \(change.credit)",
+          "another checkout has changed the nodes since that rollout: \(change.to.version) was \(change.attribution)",
         help: "run `\(suggestions.command(.history))`, then `\(suggestions.command(.deploy))` for a new plan")
     }
     record = nil

@@ -15,13 +15,13 @@ struct RolloutRecorder {
     self.fleet = fleet
     let plannedNodes = Set(plan.nodes.map(\.name))
     record = RunRecord(plan, of: plan.nodes + fleet.nodes.filter { !plannedNodes.contains($0.name) })
-    run = plan.checkout.newRun(continuing: plan.options.goal == .release ? record.rollout : nil)
-    record.rollout = run.rollout
+    run = plan.checkout.makeRun(continuing: plan.options.goal == .release ? record.rolloutID : nil)
+    record.rolloutID = run.rollout
   }
 
   /// Stores the rollout as incomplete. A rollback marks the previous rollout as rolled back instead.
   func recordStart() throws {
-    if plan.isRollout { try record.write(to: fleet.recordDirectory) }
+    if plan.isRecorded { try record.write(to: fleet.recordDirectory) }
     if plan.options.goal == .rollback, var previous = plan.previousRollout {
       previous.isRolledBack = true
       try previous.write(to: fleet.recordDirectory)
@@ -32,7 +32,7 @@ struct RolloutRecorder {
   func recordSuccess() throws {
     var completed = record
     completed.isComplete = true
-    if plan.isRollout { try completed.write(to: fleet.recordDirectory) }
-    if plan.completes(fleet.model) { try RemovalRecord(readingFrom: fleet).clear() }
+    if plan.isRecorded { try completed.write(to: fleet.recordDirectory) }
+    if plan.updatesAllNodes(of: fleet.model) { try RemovalRecord(readingFrom: fleet).clear() }
   }
 }

@@ -40,5 +40,5 @@ final class RunName: Sendable {
   }
 
   /// For when no node has a lease of this name any more.
-  func forget() { try? HostFile.removeTree(path) }
+  func removeFile() { try? HostFile.removeTree(path) }
 }

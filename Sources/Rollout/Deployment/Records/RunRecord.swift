@@ -18,9 +18,9 @@ struct RunRecord: Sendable {
     let previousDigest: String?
   }
 
-  private var byName: [String: Node] = [:]
+  private var nodesByName: [String: Node] = [:]
   /// Its name in the nodes' history; `nil` in records of earlier versions.
-  var rollout: String?
+  var rolloutID: String?
   /// Whether all nodes have changed, and the tasks after them have run.
   var isComplete: Bool = false
   /// Whether a rollback of it has begun.
@@ -28,31 +28,31 @@ struct RunRecord: Sendable {
   /// Whether the stored record had entries that could not be read, and that are left out.
   private(set) var hasDamagedEntries: Bool = false
 
-  var nodes: [Node] { byName.values.sorted { $0.name < $1.name } }
-  subscript(node: Name) -> Node? { byName[node.description] }
+  var nodes: [Node] { nodesByName.values.sorted { $0.name < $1.name } }
+  subscript(node: Name) -> Node? { nodesByName[node.description] }
 
   /// Creates the record of a plan. Nodes that got the same build from the previous rollout stay part of it,
   /// so a canary is rolled back with the rest.
   init(_ plan: DeploymentPlan, of nodes: [FleetNode]) {
     for node in nodes {
       if let entry = plan.previousRollout?[node.name], entry.digest == node.release?.digest {
-        byName[entry.name] = entry
+        nodesByName[entry.name] = entry
       }
       if let step = plan.steps[node.name], step.action == .install,
         step.currentRelease?.digest != step.targetDigest || step.changesRelease
       {
-        byName[node.name.description] = Node(
+        nodesByName[node.name.description] = Node(
           name: node.name.description, digest: step.targetDigest, previousDigest: step.currentRelease?.digest)
       }
     }
-    if let previous = plan.previousRollout, !previous.byName.isEmpty,
-      previous.nodes.allSatisfy({ byName[$0.name]?.digest == $0.digest })
+    if let previous = plan.previousRollout, !previous.nodesByName.isEmpty,
+      previous.nodes.allSatisfy({ nodesByName[$0.name]?.digest == $0.digest })
     {
       // A NixOS system that comes again under another version begins a new one.
       let isRenamed = plan.steps.values.contains {
         $0.changesRelease && $0.currentRelease?.digest == $0.targetDigest
       }
-      rollout = isRenamed ? nil : previous.rollout
+      rolloutID = isRenamed ? nil : previous.rolloutID
     }
   }
 
@@ -62,24 +62,24 @@ struct RunRecord: Sendable {
       guard let entry = self[name], let changes = snapshot[name]?.history.changes,
         let last = changes.last(where: \.changesRelease),
         !checkout.hasMade(last),
-        last.run.rollout != rollout
+        last.run.rollout != rolloutID
       else { return nil }
       // A rollout that did not get its leases is in no history: what it found on the node came before it.
       let isBefore =
-        !isComplete && !changes.contains { $0.run.rollout == rollout }
+        !isComplete && !changes.contains { $0.run.rollout == rolloutID }
         && last.to.digest == entry.previousDigest
       return isBefore ? nil : last
     }.first
   }
 
-  private static let format: Int = 1
+  private static let formatVersion: Int = 1
 
   static let fileName: String = "last.json"
 
   /// Reads the record in a directory. Returns `nil` only if there is none.
   static func read(in directory: String) throws(StoredRecord.ReadError) -> RunRecord? {
     try StoredRecord(path: "\(directory)/\(fileName)").readJSON(
-      versionKey: "version", supportedVersion: format, decodingWith: RunRecord.init(json:))
+      versionKey: "version", supportedVersion: formatVersion, decodingWith: RunRecord.init(json:))
   }
 
   private init?(json value: JSONValue) {
@@ -89,9 +89,9 @@ struct RunRecord: Sendable {
         hasDamagedEntries = true
         continue
       }
-      byName[name] = Node(name: name, digest: digest, previousDigest: node["former"]?.text)
+      nodesByName[name] = Node(name: name, digest: digest, previousDigest: node["former"]?.text)
     }
-    rollout = value["rollout"]?.text
+    rolloutID = value["rollout"]?.text
     isComplete = value["complete"] != .bool(false)
     isRolledBack = value["takenBack"] == .bool(true)
   }
@@ -99,9 +99,9 @@ struct RunRecord: Sendable {
   /// Writes the record atomically.
   func write(to directory: String) throws {
     let value = JSONValue.object([
-      "version": .integer(Self.format), "complete": .bool(isComplete),
+      "version": .integer(Self.formatVersion), "complete": .bool(isComplete),
       "takenBack": isRolledBack ? .bool(true) : nil,
-      "rollout": rollout.map { .string($0) },
+      "rollout": rolloutID.map { .string($0) },
       "nodes": .array(
         nodes.map { node in
           .object([

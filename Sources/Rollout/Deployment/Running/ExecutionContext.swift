@@ -32,7 +32,7 @@ struct ExecutionContext: Sendable {
       return outcome.refusals.prefix(5).reduce(into: Report()) { report, error in
         report.merge(
           node.finding(
-            RolloutRules.refused, message: "\(message): \(error.text)", help: error.help(suggestions)))
+            RolloutRules.refused, message: "\(message): \(error.text)", help: error.help(using: suggestions)))
       }
     }
     return node.finding(
@@ -87,7 +87,7 @@ struct ExecutionContext: Sendable {
     -> SandboxSuspect?
   {
     log(journal.isEmpty ? "\(unit) has logged nothing" : "journal of \(unit):", on: node)
-    let suspect = sandbox.flatMap { SandboxSuspect($0, journal: journal) }
+    let suspect = sandbox.flatMap { SandboxSuspect(sandbox: $0, journal: journal) }
     let shown = journal.suffix(Self.quotedLineLimit)
     if let line = suspect?.line, !shown.contains(line) {
       for line in [line, "…"] { log("| \(line)", on: node) }

@@ -54,7 +54,7 @@ struct JobExecutor {
 
   /// Makes the nodes trust a new CA beside the old one, before any of them gets a certificate from it.
   private mutating func trustNewAuthorities() async throws {
-    guard !plan.keyHandover.untrusting.isEmpty else { return }
+    guard !plan.keyHandover.nodesAwaitingTrust.isEmpty else { return }
     progress.log("the nodes learn to trust the new CA")
     try await rollOutSecrets(isOnlyTrust: true)
   }
@@ -68,7 +68,7 @@ struct JobExecutor {
 
   /// Removes an old CA from the nodes, once all of them have certificates from the new one.
   private mutating func dropOldAuthorities() async throws {
-    guard plan.keyHandover.leavesAuthorities else { return }
+    guard plan.keyHandover.leavesPreviousAuthorities else { return }
     progress.log("the nodes drop the old CA")
     try await rollOutSecrets(isOnlyTrust: false)
   }
@@ -78,9 +78,9 @@ struct JobExecutor {
     var options = plan.options
     options.goal = .secrets
     options.isResuming = false
-    options.reboot = .never
+    options.rebootPolicy = .never
     options.secrets = SecretOptions()
-    options.secrets.isOnlyTrust = isOnlyTrust
+    options.secrets.sendsOnlyTrustFiles = isOnlyTrust
     let secretsPlan = try await deployer.plan(options, isOffline: false, progress: progress)
     try findings.require(secretsPlan.report.errors)
     if !secretsPlan.steps.isEmpty { try await rollOut(secretsPlan) }

@@ -35,15 +35,15 @@ struct LeaderHandover: Sendable {
   /// Runs the step-down tasks of what the node leads, and waits for the next leader.
   ///
   /// - Parameter unchanged: Nodes that still have their change before them.
-  func stepDown(_ step: DeploymentStep, unchanged: Set<Name>) async -> Report {
+  func handOverServices(before step: DeploymentStep, pendingNodes unchanged: Set<Name>) async -> Report {
     let node: FleetNode = step.node
-    guard node.tasks.contains(where: { $0.declared.trigger == .stepDown }) else { return Report() }
+    guard node.tasks.contains(where: { $0.declaration.trigger == .stepDown }) else { return Report() }
     var led: Set<Name>
     do throws(ConnectionFailure) { led = try await ledServices(of: step) } catch {
       return node.finding(for: error, suggestions: context.suggestions)
     }
     // Without an answer, any of them may restart.
-    if step.action == .upgrade, plan.options.reboot == .never,
+    if step.action == .upgrade, plan.options.rebootPolicy == .never,
       let upkeep = try? await context.shell.upkeep(node.upkeepQuery, on: node.host)
     {
       led.formIntersection(
@@ -59,7 +59,7 @@ struct LeaderHandover: Sendable {
   private func stepDown(_ node: FleetNode, in service: FleetNode.Service, unchanged: Set<Name>)
     async -> Report
   {
-    let tasks: [NodeTask] = service.tasks.filter { $0.declared.trigger == .stepDown }
+    let tasks: [NodeTask] = service.tasks.filter { $0.declaration.trigger == .stepDown }
     guard !tasks.isEmpty else { return Report() }
     let peers: [FleetNode] = plan.nodes.filter {
       plan.snapshot?[$0.name] != nil && $0.services.contains { $0.name == service.name }

@@ -91,7 +91,7 @@ struct Leases: Sendable {
         RolloutRules.held, message: "has changed since the plan was made",
         help: "run `\(context.suggestions.retry)`")
     }
-    return node.identityFindings(answer)
+    return node.identityFindings(for: answer)
   }
 
   private func renewUntilCancelled(context: ExecutionContext) async {
@@ -107,6 +107,6 @@ struct Leases: Sendable {
         context.runName.text, seconds: nil, hasInstaller: node.system.needsInstaller)
       return (try? await context.shell.run(command, on: node.host)) != nil
     }
-    if wasReached.values.allSatisfy(\.self) { context.runName.forget() }
+    if wasReached.values.allSatisfy(\.self) { context.runName.removeFile() }
   }
 }

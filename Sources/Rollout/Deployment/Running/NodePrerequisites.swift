@@ -48,7 +48,7 @@ struct NodePrerequisites: Sendable {
     } else {
       installer = []
     }
-    previousKeyIDs = try store.formerReleaseKeyIDs()
+    previousKeyIDs = try store.previousReleaseKeyIDs()
     // release.pub first: a run that is killed after another signer's key must not lock the fleet's store out.
     for file in try store.releaseFiles().reversed() where !file.isPrivate {
       if let bytes = try? store.read(file) {

@@ -44,14 +44,15 @@ struct RolloutExecutor {
     case .backUpSecrets: try await backUpSecrets()
     case .updateWaves: try await updateWaves()
     case .recheckHealth: try findings.require(await rollout.recheckHealth(of: waves.dropLast()))
-    case .runFinalTasks: try findings.require(await rollout.runTasks(pendingTasks.filter { $0.units == nil }))
+    case .runFinalTasks:
+      try findings.require(await rollout.runTasks(pendingTasks.filter { $0.awaitedUnits == nil }))
     }
   }
 
   /// Has the nodes keep a copy of every value that the run replaces, and only then writes restored values to the store.
   private func backUpSecrets() async throws(PhaseFailure) {
     let report = await rollout.forEachUpdate(of: rollout.nodes) { update throws(ConnectionFailure) in
-      try await update.secretDelivery.backUp(context: update.context)
+      try await update.secretDelivery.backUpSecrets(context: update.context)
     }
     try findings.require(report)
     do throws(SecretError) {
@@ -65,7 +66,7 @@ struct RolloutExecutor {
   private mutating func updateWaves() async throws(PhaseFailure) {
     for index in waves.indices {
       await postponeLeaders(at: index)
-      let dueTasks = pendingTasks.take(before: waves[index])
+      let dueTasks = pendingTasks.removeTasks(dueBefore: waves[index])
       var executor = WaveExecutor(rollout: rollout, waves: waves, index: index, dueTasks: dueTasks)
       try findings.require(await executor.run())
     }

@@ -99,7 +99,8 @@ struct WaveExecutor {
   /// release, and the services of earlier waves must have the release already.
   private func testTrialInstances() async throws(PhaseFailure) {
     let trials = Dictionary(
-      grouping: steps.flatMap { TwinTrial.all(of: $0, options: plan.options) }, by: \.step.node.name)
+      grouping: steps.flatMap { TrialInstance.instances(for: $0, options: plan.options) },
+      by: \.step.node.name)
     let nodes = plan.nodes.filter { trials[$0.name] != nil }
     guard !nodes.isEmpty, !HostInterruption.isWanted else { return }
     let report = await rollout.runInterruptibly(before: nodes.first) {
@@ -142,7 +143,9 @@ struct WaveExecutor {
     guard wave.interrupts.isEmpty else { return }
     let handover = LeaderHandover(plan: plan, context: context)
     let pendingNodes = Set(plan.steps.keys).subtracting(finishedWaves.flatMap(\.nodes))
-    for step in steps { try findings.require(await handover.stepDown(step, unchanged: pendingNodes)) }
+    for step in steps {
+      try findings.require(await handover.handOverServices(before: step, pendingNodes: pendingNodes))
+    }
   }
 
   /// Switches all nodes of the wave concurrently.
@@ -152,7 +155,7 @@ struct WaveExecutor {
       update throws(ConnectionFailure) in
       let report = try await NodeSwitch(update: update).run()
       guard !report.hasErrors else { return report }
-      await update.secretDelivery.finish(context: update.context)
+      await update.secretDelivery.recordCompletion(context: update.context)
       return report
     }
     acknowledgement.cancel()

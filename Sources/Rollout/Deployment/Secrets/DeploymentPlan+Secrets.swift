@@ -6,7 +6,7 @@ internal import SecretStore
 /// What a whole plan does to secrets.
 extension DeploymentPlan {
   /// In order of node. Another node's machine has another node's secrets.
-  var deliveries: [SecretDelivery] {
+  var secretDeliveries: [SecretDelivery] {
     nodes.compactMap { steps[$0.name] }.filter { $0.answer.map($0.node.identityFindings)?.hasErrors != true }
       .map(SecretDelivery.init)
   }
@@ -19,9 +19,11 @@ extension DeploymentPlan {
       "\($0) gets a replaced value back, in the secret store too: whoever knew it can use it again, and clients with "
         + "today's value are refused"
     }
-    let keys = deliveries.grouped { $0.replacedKeys.map(\.file) }.compactMap(\.file.declaration?.name)
-      .filter(
-        chosen.contains)
+    let keys = secretDeliveries.fileGroups { $0.replacedDataKeys.map(\.file) }.compactMap(
+      \.file.declaration?.name
+    )
+    .filter(
+      chosen.contains)
     return restored
       + keys.map {
         "services cannot read what they have encrypted with today's \($0); the nodes keep that key until it "
@@ -32,15 +34,16 @@ extension DeploymentPlan {
   /// Writes restored values to the store. The nodes have those that they replace.
   func storeRestoredSecrets() throws(SecretError) {
     guard let store = nodes.first?.secrets.store else { return }
-    try store.folder.take(store.values.filter { store.restored.contains($0.key) }) { value in
-      deliveries.compactMap(\.history).contains { $0.kept.contains($0.mark(of: value)) }
+    try store.directory.writeRecoveredValues(store.values.filter { store.restored.contains($0.key) }) {
+      value in
+      secretDeliveries.compactMap(\.history).contains { $0.retainedMarks.contains($0.mark(of: value)) }
     }
   }
 }
 
 extension [SecretDelivery] {
   /// Some files of each delivery: one for each name, with the nodes that it concerns.
-  func grouped(_ choose: (SecretDelivery) -> [DeliveredFile]) -> [(
+  func fileGroups(selecting choose: (SecretDelivery) -> [DeliveredFile]) -> [(
     file: DeliveredFile, nodes: [FleetNode]
   )] {
     var groups: [String: (file: DeliveredFile, nodes: [FleetNode])] = [:]

@@ -6,7 +6,7 @@ internal import SecretGeneration
 internal import SecretStore
 
 /// The values of declared secrets that nodes run or keep.
-struct NodeValues: Sendable {
+struct NodeSecretReader: Sendable {
   typealias Values = [SecretFile: [UInt8]]
 
   private struct Holder {
@@ -20,38 +20,40 @@ struct NodeValues: Sendable {
   /// Why some of the nodes cannot tell.
   private(set) var report = Report()
 
-  init(_ nodes: [FleetNode], snapshot: FleetSnapshot, of fleet: ConnectedFleet) {
+  init(nodes: [FleetNode], snapshot: FleetSnapshot, fleet: ConnectedFleet) {
     self.fleet = fleet
     for node in nodes {
       switch snapshot.answers[node.name] {
       case nil: break
       case .failure(let failure): report.merge(node.finding(for: failure, suggestions: fleet.suggestions))
       case .success(let answer):
-        var found = node.identityFindings(answer)
-        found.merge(node.recordFindings(answer))
+        var found = node.identityFindings(for: answer)
+        found.merge(node.secretHistoryFindings(for: answer))
         report.merge(found)
-        guard !found.hasErrors, let history = node.secretHistory(answer) else { continue }
+        guard !found.hasErrors, let history = node.secretHistory(from: answer) else { continue }
         holders[node.name] = Holder(node: node, answer: answer, history: history)
       }
     }
   }
 
   /// Whether a node has a value, running or kept.
-  func keeps(_ value: [UInt8]) -> Bool {
+  func isOnAnyNode(_ value: [UInt8]) -> Bool {
     holders.values.contains { $0.answer.path(of: $0.history.mark(of: value), in: $0.history) != nil }
   }
 
   /// Whether a value is the last one that a node had of a file.
-  func runs(_ value: [UInt8], as file: SecretFile) -> Bool {
+  func isCurrentValue(_ value: [UInt8], of file: SecretFile) -> Bool {
     holders.values.contains { $0.history.entries[file.path]?.value == $0.history.mark(of: value) }
   }
 
   private func hasLeft(_ value: [UInt8], of file: SecretFile) -> Bool {
-    holders.values.contains { $0.history.hasLeft(value, of: file.path) }
+    holders.values.contains { $0.history.hasReplaced(value, of: file.path) }
   }
 
   /// The files that the store has of a secret for these nodes.
-  func files(of name: Name) -> [SecretFile] { Set(holders.keys.flatMap { files(of: name, on: $0) }).sorted() }
+  func storeFiles(of name: Name) -> [SecretFile] {
+    Set(holders.keys.flatMap { files(of: name, on: $0) }).sorted()
+  }
 
   private func files(of name: Name, on node: Name) -> [SecretFile] {
     guard let secret = fleet.model.secrets[name] else { return [] }
@@ -61,7 +63,7 @@ struct NodeValues: Sendable {
   }
 
   /// What the nodes run, or ran last. Where a rollout has reached only some of them, that is its value.
-  func current(_ files: [SecretFile], again: OfferedCommand) async throws -> Values {
+  func fetchCurrentValues(of files: [SecretFile], retryCommand again: OfferedCommand) async throws -> Values {
     var offers = try await fetch { holder in
       files.reduce(into: [:]) { $0[$1] = holder.history.entries[$1.path]?.value }
     }
@@ -73,8 +75,8 @@ struct NodeValues: Sendable {
   }
 
   /// The value that a secret had before: the store's if a node has left that, or else the one that the nodes keep.
-  func replaced(_ name: Name, store: StoreContents) async throws -> Values {
-    let own = files(of: name).reduce(into: Values()) { $0[$1] = store.values[$1] }
+  func fetchPreviousValues(of name: Name, store: StoreContents) async throws -> Values {
+    let own = storeFiles(of: name).reduce(into: Values()) { $0[$1] = store.values[$1] }
     if own.contains(where: { hasLeft($0.value, of: $0.key) }) { return own }
     let offers = try await fetch { holder in
       let history = holder.history
@@ -92,7 +94,7 @@ struct NodeValues: Sendable {
       return try agreed(
         offers, again: OfferedCommand(.secretsRestore, ["\(fleet.name)/\(name)"]))
     }
-    let isCurrent = !own.isEmpty && own.allSatisfy { runs($0.value, as: $0.key) }
+    let isCurrent = !own.isEmpty && own.allSatisfy { isCurrentValue($0.value, of: $0.key) }
     throw CommandFailure(
       status: .findings,
       message: isCurrent
@@ -100,7 +102,7 @@ struct NodeValues: Sendable {
         : "no node runs a value of \(name) that is in this secret store",
       help: isCurrent
         ? "take it from git's history or a backup, and deploy that"
-        : "run `\(fleet.suggestions.recover("\(name)"))` to get the value that they have"
+        : "run `\(fleet.suggestions.recoverCommand(forSecret: "\(name)"))` to get the value that they have"
     )
   }
 

@@ -21,7 +21,7 @@ struct ReplacementCheck {
   let suggestions: CommandSuggestions
 
   /// - Parameter stale: Names that another finding is about.
-  func report(on deliveries: [SecretDelivery], besides stale: [String]) -> Report {
+  func report(on deliveries: [SecretDelivery], ignoring stale: [String]) -> Report {
     let all: [Replacement] = deliveries.flatMap {
       dataKeys(of: $0) + returningKeys(of: $0) + secondValues(of: $0)
     }
@@ -53,14 +53,14 @@ struct ReplacementCheck {
   private static let risk: String = ", where data may be encrypted with it"
 
   private func dataKeys(of delivery: SecretDelivery) -> [Replacement] {
-    delivery.replacedKeys.compactMap { file, former in
+    delivery.replacedDataKeys.compactMap { file, former in
       guard let name = file.declaration?.name else { return nil }
       let other: Name? = former.flatMap { SecretFile($0)?.secret }.flatMap { $0 == name ? nil : $0 }
       let keeping: String =
         other.map {
-          "if it is the same key under a new name, run `\(suggestions.rename($0.description, to: name.description))`"
+          "if it is the same key under a new name, run `\(suggestions.renameCommand(forSecret: $0.description, to: name.description))`"
         }
-        ?? "run `\(suggestions.recover(name.description))` to keep the nodes' key"
+        ?? "run `\(suggestions.recoverCommand(forSecret: name.description))` to keep the nodes' key"
       return Replacement(
         name: name, node: delivery.step.node.name, rule: SecretRules.dataKey,
         words: (
@@ -87,17 +87,18 @@ struct ReplacementCheck {
   }
 
   private func secondValues(of delivery: SecretDelivery) -> [Replacement] {
-    guard let store = delivery.step.node.secrets.store?.folder, let running = delivery.history?.running else {
+    guard let store = delivery.step.node.secrets.store?.directory, let running = delivery.history?.activeKeys
+    else {
       return []
     }
     return delivery.files.compactMap { file in
       guard let name = file.declaration?.name, let stored = file.stored, running.contains(stored.path),
-        delivery.replaces(file), store.isFirstValue(stored)
+        delivery.replacesValue(of: file), store.isFirstValue(stored)
       else { return nil }
       return Replacement(
         name: name, node: delivery.step.node.name, rule: SecretRules.generatedTwice,
         words: ("secret \(name) was generated here, although it has a value", ", which git may lack"),
-        keeping: "run `\(suggestions.recover(name.description))` to keep the nodes' value")
+        keeping: "run `\(suggestions.recoverCommand(forSecret: name.description))` to keep the nodes' value")
     }
   }
 }

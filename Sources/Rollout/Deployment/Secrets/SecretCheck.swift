@@ -13,19 +13,21 @@ struct SecretCheck {
 
   var report: Report {
     var report = Report()
-    let deliveries = plan.deliveries
+    let deliveries = plan.secretDeliveries
     for node in plan.nodes where plan.options.nodes.contains(node.name) { report.merge(missing(for: node)) }
     for delivery in deliveries where delivery.step.needsSwitch {
-      if let answer = delivery.step.answer { report.merge(delivery.step.node.recordFindings(answer)) }
+      if let answer = delivery.step.answer {
+        report.merge(delivery.step.node.secretHistoryFindings(for: answer))
+      }
       report.merge(unreadVariables(delivery))
     }
-    let stale = deliveries.grouped { delivery in
-      delivery.files.filter { delivery.hasLeft($0) && !delivery.isRestored($0) }
+    let stale = deliveries.fileGroups { delivery in
+      delivery.files.filter { delivery.isStale($0) && !delivery.isRestored($0) }
     }
     for (file, nodes) in stale { report.merge(staleValue(of: file, on: nodes)) }
     report.merge(
       ReplacementCheck(plan: plan, suggestions: suggestions).report(
-        on: deliveries, besides: stale.map(\.file.name)))
+        on: deliveries, ignoring: stale.map(\.file.name)))
     for node in plan.nodes where plan.options.goal == .secrets && plan.options.nodes.contains(node.name) {
       report.merge(unreadNames(on: node))
     }
@@ -34,29 +36,31 @@ struct SecretCheck {
   }
 
   private func recovery(of name: Name) -> String {
-    suggestions.recover(name.description)
+    suggestions.recoverCommand(forSecret: name.description)
   }
 
   private func missing(for node: FleetNode) -> Report {
     let answer = plan.snapshot?[node.name]
     let isNeeded = plan.steps[node.name]?.sendsSecrets == true
     guard node.hasRelease, isNeeded || plan.options.sendsSecrets else { return Report() }
-    let missing = node.secrets.missing(on: answer)
+    let missing = node.secrets.missingFiles(given: answer)
     guard !missing.isEmpty else { return Report() }
     let history = answer.flatMap(node.secretHistory)
     let helps = Dictionary(grouping: missing) { file -> String in
-      let supply = file.supply(on: node.name, of: fleet, suggestions: suggestions)
+      let supply = file.supplyCommand(for: node.name, in: fleet, suggestions: suggestions)
       let again = "then `\(suggestions.retry)`"
       guard let (name, kind) = file.declaration else {
         return file.source == nil && !node.profile.outputs.contains(.extraFiles)
           ? "add extra-files to its outputs"
           : "run `\(supply)`, \(again)"
       }
-      if let new = node.secrets.store?.folder.newName(of: name) {
+      if let new = node.secrets.store?.directory.newName(of: name) {
         return
-          "the secret store calls it \(new) now: pull; or, for an old commit, run `\(suggestions.rename(new.description, to: name.description))`, \(again)"
+          "the secret store calls it \(new) now: pull; or, for an old commit, run `\(suggestions.renameCommand(forSecret: new.description, to: name.description))`, \(again)"
       }
-      guard file.key.flatMap({ history?.entries[$0] }) != nil else { return "run `\(supply)`, \(again)" }
+      guard file.historyKey.flatMap({ history?.entries[$0] }) != nil else {
+        return "run `\(supply)`, \(again)"
+      }
       return "update the secret store, or run `\(recovery(of: name))` to copy the value from the nodes"
         + (kind.isGiven ? "; for another value, run `\(supply)`" : "")
     }
@@ -73,14 +77,14 @@ struct SecretCheck {
   }
 
   private func staleValue(of file: DeliveredFile, on nodes: [FleetNode]) -> Report {
-    guard let store = nodes.first?.secrets.store?.folder, let stored = file.stored else { return Report() }
+    guard let store = nodes.first?.secrets.store?.directory, let stored = file.stored else { return Report() }
     var help = "update the secret store from git or from whoever deployed last"
     var severity: Severity?
     switch file.role {
     case .declared(let name, _):
       help +=
         ", or run `\(recovery(of: name))` to copy the nodes' value; to return to the old one on purpose, run "
-        + "`\(suggestions.restore(name.description))`"
+        + "`\(suggestions.restoreCommand(forSecret: name.description))`"
     case .certificate(let request):
       let files = stored.isPrivate ? [stored, .certificate(request, of: nodes[0].name)] : [stored]
       help +=
@@ -106,12 +110,12 @@ struct SecretCheck {
 
   /// The active release reads a renamed secret under its old name.
   private func unreadNames(on node: FleetNode) -> Report {
-    guard let answer = plan.snapshot?[node.name], let history = node.secretHistory(answer) else {
+    guard let answer = plan.snapshot?[node.name], let history = node.secretHistory(from: answer) else {
       return Report()
     }
-    let renamed: Set<SecretHistory.Key> = Set(history.running.compactMap(node.newKey))
+    let renamed: Set<SecretHistory.Key> = Set(history.activeKeys.compactMap(node.renamedKey))
     let names: [String] = node.secrets.files.filter { file in
-      guard let key = file.key, let digest = file.digest, renamed.contains(key) else { return false }
+      guard let key = file.historyKey, let digest = file.digest, renamed.contains(key) else { return false }
       return answer.secrets[file.path] == nil && history.entries[key]?.value != history.mark(digest: digest)
     }.names
     guard !names.isEmpty else { return Report() }
@@ -127,8 +131,10 @@ struct SecretCheck {
     let unsent = Set(
       node.secrets.files.filter { $0.role == .derived && $0.bytes != nil && !sent.contains($0.path) }
         .flatMap { $0.source?.files ?? [] })
-    let names = delivery.files.filter { $0.stored.map(unsent.contains) == true && delivery.replaces($0) }
-      .names
+    let names = delivery.files.filter {
+      $0.stored.map(unsent.contains) == true && delivery.replacesValue(of: $0)
+    }
+    .names
     guard !names.isEmpty else { return Report() }
     return node.finding(
       SecretRules.needsRelease,

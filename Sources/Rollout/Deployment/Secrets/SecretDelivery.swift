@@ -24,11 +24,11 @@ struct SecretDelivery: Sendable {
   init(_ step: DeploymentStep) {
     self.step = step
     let changed = Set(step.changedSecrets)
-    files = step.node.secrets.wanted(on: step.answer).filter {
+    files = step.node.secrets.expectedFiles(given: step.answer).filter {
       step.sendsSecrets && (changed.contains($0.path) || step.answer?.secrets[$0.path] != nil)
     }
     history = step.answer.flatMap(step.node.secretHistory)
-    predecessors = step.action == .install ? step.node.predecessors(step.answer) : [:]
+    predecessors = step.action == .install ? step.node.replacedSecretKeys(given: step.answer) : [:]
   }
 
   /// The files at their paths.
@@ -44,35 +44,37 @@ struct SecretDelivery: Sendable {
     file.stored.flatMap { node.secrets.store?.restored.contains($0) } == true
   }
 
-  private func hasNewValue(_ file: DeliveredFile) -> Bool { replaces(file) && !isRestored(file) }
+  private func hasNewValue(_ file: DeliveredFile) -> Bool { replacesValue(of: file) && !isRestored(file) }
 
   /// Whether the node has another value at the file's path, or last had another one of its secret.
-  func replaces(_ file: DeliveredFile) -> Bool {
+  func replacesValue(of file: DeliveredFile) -> Bool {
     guard let digest = file.digest else { return false }
-    let last = file.key.flatMap { history?.entries[$0]?.value }
+    let last = file.historyKey.flatMap { history?.entries[$0]?.value }
     return step.answer?.secrets[file.path] ?? digest != digest
       || last != nil && last != history?.mark(digest: digest)
   }
 
   /// Whether a rollout has replaced the value of a file on the node, under its name or another one that its readers had.
-  func hasLeft(_ file: DeliveredFile) -> Bool {
+  func isStale(_ file: DeliveredFile) -> Bool {
     guard let history, let bytes = file.bytes else { return false }
-    return history.hasLeft(file)
-      || predecessors[file.path]?.contains { history.hasLeft(bytes, of: $0) } == true
+    return history.hasReplacedValue(of: file)
+      || predecessors[file.path]?.contains { history.hasReplaced(bytes, of: $0) } == true
   }
 
   /// Files with which a service would read another key than the one that may have encrypted its data, each with the other
   /// secret that has that key, if it is one.
-  var replacedKeys: [(file: DeliveredFile, former: SecretHistory.Key?)] {
+  var replacedDataKeys: [(file: DeliveredFile, former: SecretHistory.Key?)] {
     files.compactMap { file in
       guard let kind = file.declaration?.kind, let digest = file.digest else { return nil }
       let isKey = { (keys: [SecretHistory.Key?]) -> Bool in
         kind == .key32 || history?.dataKeys.isDisjoint(with: keys.compactMap(\.self)) == false
       }
-      if replaces(file), isKey([file.key, history?.files[file.path]?.key]) { return (file, nil) }
+      if replacesValue(of: file), isKey([file.historyKey, history?.files[file.path]?.key]) {
+        return (file, nil)
+      }
       guard let history else { return nil }
       // Releases of earlier versions have no record of their readings, and a service may be renamed too.
-      let isNewKey: Bool = kind == .key32 && file.key.flatMap { history.entries[$0] } == nil
+      let isNewKey: Bool = kind == .key32 && file.historyKey.flatMap { history.entries[$0] } == nil
       let former: SecretHistory.Key? = (predecessors[file.path]?.sorted() ?? (isNewKey ? lostKeys : [])).first
       { key in
         isKey([key]) && history.entries[key].map { $0.value != history.mark(digest: digest) } == true
@@ -84,7 +86,8 @@ struct SecretDelivery: Sendable {
   /// Secrets that the node runs with, and that the release lacks.
   private var dropped: [SecretHistory.Key] {
     guard step.action == .install, let history else { return [] }
-    return history.running.subtracting(node.secrets.files.compactMap(\.key) + node.secrets.paths).sorted()
+    return history.activeKeys.subtracting(node.secrets.files.compactMap(\.historyKey) + node.secrets.paths)
+      .sorted()
   }
 
   /// The data keys among them that nobody has removed, and whose values go on under no other name.
@@ -93,14 +96,14 @@ struct SecretDelivery: Sendable {
     let staying: Set<SecretHistory.Mark> = Set(files.compactMap(\.digest).map(history.mark(digest:)))
     return dropped.filter { key in
       history.dataKeys.contains(key) && !staying.contains(history.entries[key]?.value ?? "")
-        && node.secrets.store?.folder.hasRemoved(key) != true
+        && node.secrets.store?.directory.hasRemoved(key) != true
     }
   }
 
   /// Those of them that `secrets rename` has given another name, with that name's file.
   private var renamed: [(key: SecretHistory.Key, file: DeliveredFile)] {
     dropped.compactMap { key in
-      node.newKey(of: key).flatMap { new in files.first { $0.key == new } }.map { (key, $0) }
+      node.renamedKey(for: key).flatMap { new in files.first { $0.historyKey == new } }.map { (key, $0) }
     }
   }
 
@@ -113,10 +116,10 @@ struct SecretDelivery: Sendable {
     case .adds:
       let renamed: [String] = renamed.map(\.file.path)
       return own.filter {
-        !replaces($0) && step.answer?.secrets[$0.path] == nil && !renamed.contains($0.path)
+        !replacesValue(of: $0) && step.answer?.secrets[$0.path] == nil && !renamed.contains($0.path)
       }.names
     case .replaces: return own.filter(hasNewValue).names
-    case .restores: return own.filter { replaces($0) && isRestored($0) }.names
+    case .restores: return own.filter { replacesValue(of: $0) && isRestored($0) }.names
     case .renames:
       return Set(renamed.map { "\(SecretFile($0.key)?.secret?.description ?? $0.key) to \($0.file.name)" })
         .sorted()
@@ -126,17 +129,17 @@ struct SecretDelivery: Sendable {
     }
   }
 
-  private var keepsHostKey: Bool { step.sendsSecrets && node.secrets.keepsHostKey(on: step.answer) }
+  private var keepsHostKey: Bool { step.sendsSecrets && node.secrets.keepsHostKey(given: step.answer) }
 
   /// For the node's line.
-  var cells: [String] {
+  var planCells: [String] {
     Change.allCases.compactMap { change in
       let names = names(change)
       return names.isEmpty ? nil : "\(change.rawValue) \(names.joined(separator: ", "))"
     } + (keepsHostKey ? ["keeps its own host key"] : [])
   }
 
-  var value: JSONValue {
+  var json: JSONValue {
     .object(
       Change.allCases.map { JSONValue.Member($0.rawValue, .strings(names($0))) }
         + [JSONValue.Member("keepsHostKey", .bool(keepsHostKey))])
@@ -148,18 +151,19 @@ struct SecretDelivery: Sendable {
   func recoveryHelp(suggestions: CommandSuggestions) -> String {
     let replaced: [Name] = files.filter(hasNewValue).compactMap(\.declaration?.name)
     return Set(replaced).sorted().prefix(3).map {
-      "; if the new value of \($0) is the cause, `\(suggestions.recover($0.description))` brings the old one back"
+      "; if the new value of \($0) is the cause, `\(suggestions.recoverCommand(forSecret: $0.description))` brings the old one back"
     }.joined()
   }
 
   /// Has the node keep the values that it has, and note those that it is about to get.
-  func backUp(context: ExecutionContext) async throws(ConnectionFailure) -> Report {
+  func backUpSecrets(context: ExecutionContext) async throws(ConnectionFailure) -> Report {
     guard step.needsSwitch, !node.secrets.files.isEmpty || history?.files.isEmpty == false else {
       return Report()
     }
     let answer = try await context.shell.ask(node.host, node.fullQuery)
     // Other secrets do not show in the name of a NixOS system, which the lease has compared.
-    guard answer.kept.record == step.answer?.kept.record, var history = node.secretHistory(answer) else {
+    guard answer.kept.record == step.answer?.kept.record, var history = node.secretHistory(from: answer)
+    else {
       return node.finding(
         RolloutRules.held, message: "has got other secrets since the plan was made",
         help: "run `\(context.suggestions.retry)`")
@@ -167,8 +171,8 @@ struct SecretDelivery: Sendable {
     if step.sendsSecrets {
       var nextFiles = step.action == .install ? [:] : history.files
       for file in files {
-        nextFiles[file.path] = file.digest.map { .init(mark: history.mark(digest: $0), key: file.key) }
-        if file.declaration?.kind == .key32, let key = file.key { history.dataKeys.insert(key) }
+        nextFiles[file.path] = file.digest.map { .init(mark: history.mark(digest: $0), key: file.historyKey) }
+        if file.declaration?.kind == .key32, let key = file.historyKey { history.dataKeys.insert(key) }
       }
       history.announced = nextFiles == history.files ? [:] : nextFiles
       if nextFiles.isEmpty { history.files = [:] }
@@ -187,9 +191,9 @@ struct SecretDelivery: Sendable {
   }
 
   /// Has the node note what has arrived, and delete the values of two generations ago. If this fails, the next rollout does it.
-  func finish(context: ExecutionContext) async {
+  func recordCompletion(context: ExecutionContext) async {
     guard !step.changedSecrets.isEmpty, let answer = try? await context.shell.ask(node.host, node.fullQuery),
-      let history = node.secretHistory(answer)
+      let history = node.secretHistory(from: answer)
     else { return }
     var change: KeptSecrets.Change = .init()
     change.dropsTried = true

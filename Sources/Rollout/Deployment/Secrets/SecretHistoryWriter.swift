@@ -14,10 +14,10 @@ struct SecretHistoryWriter {
     -> Report
   {
     var change = change
-    for mark in history.kept where answer.kept.path(of: mark) == nil {
+    for mark in history.retainedMarks where answer.kept.path(of: mark) == nil {
       change.copied[mark] = answer.path(of: mark, in: history)
     }
-    change.deleted = answer.recordedSecrets?.kept.subtracting(history.kept) ?? []
+    change.deleted = answer.recordedSecrets?.retainedMarks.subtracting(history.retainedMarks) ?? []
     let isBlank = answer.kept.record == nil && history == SecretHistory(salt: history.salt)
     guard !isBlank, history.text != answer.kept.record || !change.copied.isEmpty || change.dropsTried else {
       return Report()
@@ -28,12 +28,14 @@ struct SecretHistoryWriter {
 
   /// Deletes the removed secrets that no release of the node needs any more.
   func delete(_ secrets: RemovedSecrets) async throws(ConnectionFailure) -> Report {
-    guard !secrets.due.isEmpty, var history = node.secretHistory(answer) else { return Report() }
-    context.log("deletes \(secrets.dueNames.joined(separator: ", "))", on: node)
-    for key in secrets.due { history.forget(key) }
+    guard !secrets.deletableKeys.isEmpty, var history = node.secretHistory(from: answer) else {
+      return Report()
+    }
+    context.log("deletes \(secrets.deletableNames.joined(separator: ", "))", on: node)
+    for key in secrets.deletableKeys { history.removeEntry(for: key) }
     var change = KeptSecrets.Change()
     change.dropsTried = true
-    change.leftovers = secrets.leftovers
+    change.leftovers = secrets.leftoverPaths
     return try await write(history, applying: change)
   }
 }

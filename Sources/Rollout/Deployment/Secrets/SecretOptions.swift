@@ -9,9 +9,9 @@ public struct SecretOptions: Sendable {
   /// Secrets that are copied from the nodes into the store.
   public var recovered: Set<Name> = []
   /// Whether the nodes are to trust this store in place of a lost one.
-  public var startsAnew = false
+  public var adoptsNewStore = false
   /// Whether the nodes get nothing but the files with which they trust a new CA beside the old one.
-  var isOnlyTrust: Bool = false
+  var sendsOnlyTrustFiles: Bool = false
 
   /// Decides nothing.
   public init() {}

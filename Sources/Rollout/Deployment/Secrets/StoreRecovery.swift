@@ -14,9 +14,9 @@ public struct StoreRecovery: Sendable {
   private let snapshot: FleetSnapshot
   private let keys: CheckoutKeys
   /// What the chosen nodes have.
-  private let source: NodeValues
+  private let source: NodeSecretReader
   /// What the store gets, and the names of those secrets.
-  private var values = NodeValues.Values()
+  private var values = NodeSecretReader.Values()
   private var names: [Name] = []
   /// Nodes that get the store's release keys.
   private var converted: [FleetNode] = []
@@ -25,24 +25,25 @@ public struct StoreRecovery: Sendable {
   public private(set) var report: Report
 
   /// Asks the nodes, and plans.
-  public init(_ options: DeploymentOptions, of fleet: ConnectedFleet) async throws {
+  public init(options: DeploymentOptions, fleet: ConnectedFleet) async throws {
     (self.fleet, self.options) = (fleet, options)
     var nodes = fleet.nodes.filter { !options.excludedNodes.contains($0.name) }
     nodes.loadSecrets(from: nodes.readContents(of: fleet.secrets))
     keys = try CheckoutKeys(fleet.secrets)
     report = NodeCheck.placeholderFindings(of: nodes)
     snapshot = report.hasErrors ? FleetSnapshot() : await FleetSnapshot(querying: nodes, shell: fleet.shell)
-    source = NodeValues(nodes.filter { options.nodes.contains($0.name) }, snapshot: snapshot, of: fleet)
+    source = NodeSecretReader(
+      nodes: nodes.filter { options.nodes.contains($0.name) }, snapshot: snapshot, fleet: fleet)
     report.merge(source.report)
     guard !report.hasErrors else { return }
-    if options.secrets.startsAnew { try await startAnew(nodes) } else { try await recover() }
+    if options.secrets.adoptsNewStore { try await startAnew(nodes) } else { try await recover() }
   }
 
   private mutating func recover() async throws {
     for name in options.secrets.recovered.sorted() {
-      let found = try await source.current(
-        source.files(of: name),
-        again: OfferedCommand(.secretsRecover, ["\(fleet.name)/\(name)"]))
+      let found = try await source.fetchCurrentValues(
+        of: source.storeFiles(of: name),
+        retryCommand: OfferedCommand(.secretsRecover, ["\(fleet.name)/\(name)"]))
       guard !found.isEmpty else {
         throw CommandFailure(
           status: .findings, message: "no node has a value of \(name)",
@@ -68,32 +69,34 @@ public struct StoreRecovery: Sendable {
       let isChosen = options.nodes.contains(node.name)
       switch keys.distrust(of: node, answer: answer) {
       case nil where !answer.trust.keys.isEmpty: trusting.append(node)
-      case nil: if isChosen, answer.status?.release != nil, !keys.held.isEmpty { converted.append(node) }
-      case .otherKeys where !keys.held.isEmpty, .otherSecrets where !keys.held.isEmpty:
+      case nil:
+        if isChosen, answer.status?.release != nil, !keys.signingKeyIDs.isEmpty { converted.append(node) }
+      case .otherKeys where !keys.signingKeyIDs.isEmpty, .otherSecrets where !keys.signingKeyIDs.isEmpty:
         if isChosen { converted.append(node) }
       default: if isChosen { refusing.append(node) }
       }
     }
-    report.merge(keys.findings(refusing, snapshot: snapshot, suggestions: fleet.suggestions))
+    report.merge(keys.trustFindings(for: refusing, snapshot: snapshot, suggestions: fleet.suggestions))
     guard !report.hasErrors, !converted.isEmpty else { return }
-    try await rescue(unlessOn: NodeValues(trusting, snapshot: snapshot, of: fleet))
+    try await rescue(unlessOn: NodeSecretReader(nodes: trusting, snapshot: snapshot, fleet: fleet))
     costs += trustCosts
   }
 
   /// - Parameter trusting: Nodes that have taken this store already. What they run stays, so a late node undoes nothing.
-  private mutating func rescue(unlessOn trusting: NodeValues) async throws {
+  private mutating func rescue(unlessOn trusting: NodeSecretReader) async throws {
     let declared = fleet.model.secrets.sorted { $0.key < $1.key }
     let store = try contents(of: declared.map(\.key))
     let wanted = declared.flatMap { name, secret in
-      source.files(of: name).filter { file in
-        store.values[file].map { !secret.kind.value.isGiven && !trusting.runs($0, as: file) } ?? true
+      source.storeFiles(of: name).filter { file in
+        store.values[file].map { !secret.kind.value.isGiven && !trusting.isCurrentValue($0, of: file) }
+          ?? true
       }
     }
-    let found = try await source.current(
-      wanted, again: OfferedCommand(.secretsAdopt, ["\(fleet.name)"]))
+    let found = try await source.fetchCurrentValues(
+      of: wanted, retryCommand: OfferedCommand(.secretsAdopt, ["\(fleet.name)"]))
     let lost = Set(wanted).subtracting(found.keys)
     for (name, _) in declared {
-      let files = source.files(of: name)
+      let files = source.storeFiles(of: name)
       take(files.reduce(into: [:]) { $0[$1] = found[$1] }, as: name, store: store)
       if !files.isEmpty, files.allSatisfy(lost.contains) {
         costs.append("no node has \(name): its old value is lost, and a disk that it opened needs that value")
@@ -102,18 +105,18 @@ public struct StoreRecovery: Sendable {
   }
 
   private func contents(of names: [Name]) throws -> StoreContents {
-    let store = StoreContents(Set(names.flatMap(source.files)), of: fleet.secrets)
+    let store = StoreContents(reading: Set(names.flatMap(source.storeFiles)), from: fleet.secrets)
     if let failure = store.failure { throw failure }
     return store
   }
 
-  private mutating func take(_ found: NodeValues.Values, as name: Name, store: StoreContents) {
+  private mutating func take(_ found: NodeSecretReader.Values, as name: Name, store: StoreContents) {
     let new = found.filter { store.values[$0.key] != $0.value }
     guard !new.isEmpty else { return }
     values.merge(new) { $1 }
     names.append(name)
     let replaced = new.keys.sorted().filter { store.values[$0] != nil }
-    if let file = replaced.first(where: { store.values[$0].map(source.keeps) == false }) {
+    if let file = replaced.first(where: { store.values[$0].map(source.isOnAnyNode) == false }) {
       costs.append(
         "the value that the secret store has of \(name) is set aside as \(file.folder)/replaced-TIME.\(file.name)"
       )
@@ -124,12 +127,12 @@ public struct StoreRecovery: Sendable {
   }
 
   private func keepsThreshold(_ trust: NodeTrust) -> Bool {
-    trust.threshold <= Set(keys.published.map(\.key.identifier)).subtracting(trust.revoked).count
+    trust.threshold <= Set(keys.publishedKeys.map(\.key.identifier)).subtracting(trust.revoked).count
   }
 
   private var trustCosts: [String] {
     let trusts = converted.compactMap { snapshot[$0.name]?.trust }
-    let old = Set(trusts.flatMap(\.trusted)).subtracting(keys.published.map(\.key.identifier)).sorted()
+    let old = Set(trusts.flatMap(\.trusted)).subtracting(keys.publishedKeys.map(\.key.identifier)).sorted()
     var costs = [
       "checkouts and CI jobs with the old store can no longer deploy"
         + (old.isEmpty ? "" : ", and bundles signed by \(old.joined(separator: ", ")) are refused")
@@ -139,7 +142,7 @@ public struct StoreRecovery: Sendable {
         "one signature is enough from now on: the secret store has too few keys for the nodes' threshold")
     }
     let changed = converted.flatMap { node in
-      node.secrets.files(at: snapshot[node.name].map(node.secrets.changed) ?? [])
+      node.secrets.files(at: snapshot[node.name].map(node.secrets.changedPaths) ?? [])
     }
     for name in changed.filter({ if case .authority = $0.role { true } else { false } }).names {
       costs.append(
@@ -154,7 +157,7 @@ public struct StoreRecovery: Sendable {
 
   /// The plan for people, after the fleet's name.
   public var text: String {
-    let isAnew = options.secrets.startsAnew
+    let isAnew = options.secrets.adoptsNewStore
     guard !report.hasErrors else {
       return isAnew ? "cannot adopt the new secret store now\n" : "nothing can be recovered now\n"
     }
@@ -164,7 +167,7 @@ public struct StoreRecovery: Sendable {
     }
     var steps = names.isEmpty ? [] : ["copy \(names.listed) from the nodes to \(fleet.secrets.path)"]
     if !converted.isEmpty {
-      let trusted = keys.published.map(\.key.identifier).joined(separator: ", ")
+      let trusted = keys.publishedKeys.map(\.key.identifier).joined(separator: ", ")
       steps.append("have \(converted.map(\.name).listed) trust no release key but \(trusted)")
     }
     return
@@ -173,7 +176,7 @@ public struct StoreRecovery: Sendable {
   }
 
   /// The plan for programs.
-  public var value: JSONValue {
+  public var json: JSONValue {
     .object([
       "recovers": .strings(names.map(\.description)), "trusting": .strings(converted.map(\.name.description)),
       "costs": .strings(costs),
@@ -182,11 +185,13 @@ public struct StoreRecovery: Sendable {
 
   /// Writes the store first: once a node trusts it, a rollout could replace what was not rescued.
   public func execute(with deployer: Deployer, progress: ProgressLog) async throws -> Report {
-    try fleet.secrets.take(values, isKept: source.keeps)
+    try fleet.secrets.writeRecoveredValues(values, isKept: source.isOnAnyNode)
     guard !converted.isEmpty else { return Report() }
     let leases = try Leases(changing: converted, among: converted, snapshot: snapshot, store: fleet.secrets)
     let context = try deployer.beginRun(options: options, progress: progress)
-    let archive = keys.published.reduce(into: TarArchive()) { $0.add($1.key.line, as: $1.name, mode: 0o644) }
+    let archive = keys.publishedKeys.reduce(into: TarArchive()) {
+      $0.add($1.key.line, as: $1.name, mode: 0o644)
+    }
     return await leases.whileHeld(context: context) {
       await context.runOnEach(converted) { node throws(ConnectionFailure) in
         context.log("gets the release keys", on: node)

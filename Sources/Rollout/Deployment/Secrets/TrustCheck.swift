@@ -34,7 +34,9 @@ struct TrustCheck {
       for file in node.secrets.files {
         // Such a node gets another file first.
         guard case .authority(let name) = file.role, let new = built[name],
-          !plan.keyHandover.authorities.contains(where: { $0.name == name && $0.untrusting[node.name] != nil }
+          !plan.keyHandover.authorities.contains(where: {
+            $0.name == name && $0.pendingTrustFiles[node.name] != nil
+          }
           ),
           let old = answer.certificates[file.path].map(Self.keys), !Self.agree(old, new)
         else { continue }
@@ -44,7 +46,7 @@ struct TrustCheck {
           + groups.filter { !plan.options.simultaneousGroups.contains($0) }.map { " --together \($0)" }
           .joined() + "`"
         let help =
-          rotation(of: name, from: old, to: new, store: node.secrets.store?.folder).map {
+          rotation(of: name, from: old, to: new, store: node.secrets.store?.directory).map {
             "run \($0), and deploy each step of the rotation before the next"
           }
           ?? "get the secret store with the CA that the nodes use; if that is lost, run \(atOnce) to replace it with an interruption"

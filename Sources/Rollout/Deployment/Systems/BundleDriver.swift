@@ -18,7 +18,7 @@ struct BundleDriver: ReleaseDriver {
 
   func evaluateRelease(of node: Name, in flake: FleetFlake) -> BuiltRelease? { nil }
 
-  func buildFindings(of node: FleetNode, suggestions: CommandSuggestions) -> Report {
+  func checkBuiltRelease(of node: FleetNode, suggestions: CommandSuggestions) -> Report {
     guard node.release == nil else { return Report() }
     return node.finding(
       RolloutRules.secrets, message: "has no bundle in the output directory",
@@ -42,7 +42,7 @@ struct BundleDriver: ReleaseDriver {
     async -> NodePreview?
   {
     guard let answer = step.answer, answer.status?.isInterrupted != true, step.node.release?.isSigned == true,
-      let head = try? step.node.release?.head()
+      let head = try? step.node.release?.readBundleHeader()
     else { return nil }
     var question = NodePreview.Question(head: head, options: options.installerArguments(for: step))
     if let prerequisites {

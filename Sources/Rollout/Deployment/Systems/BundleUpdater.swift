@@ -11,7 +11,7 @@ struct BundleUpdater: NodeUpdater {
 
   init(request: UpdateRequest) {
     self.request = request
-    part = PartialBundle(of: request.step.node.release, for: request.step.preview?.plan)
+    part = PartialBundle(of: request.step.node.release, for: request.step.bundlePreview?.plan)
   }
 
   private var step: DeploymentStep { request.step }
@@ -21,7 +21,7 @@ struct BundleUpdater: NodeUpdater {
   private var options: [String] { run + request.context.options.installerArguments(for: step) }
   private static let anyQuorum = ["--skip", NodeRule.quorum.rawValue]
 
-  private var whole: BundleCopy? { step.action == .install ? step.node.release?.whole : nil }
+  private var whole: BundleCopy? { step.action == .install ? step.node.release?.fullCopy : nil }
 
   var stagedBytes: Int { part?.estimate ?? whole?.size ?? 0 }
 

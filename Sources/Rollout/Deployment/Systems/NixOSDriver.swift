@@ -12,12 +12,12 @@ struct NixOSDriver: ReleaseDriver {
     answer.hasKeys || !node.system.needsInstaller ? [] : prerequisites.releaseKeys
   }
 
-  func evaluateRelease(of node: Name, in flake: FleetFlake) async throws(FlakeFailure) -> BuiltRelease? {
-    try await flake.evaluate(node)
+  func evaluateRelease(of node: Name, in flake: FleetFlake) async throws(FlakeError) -> BuiltRelease? {
+    try await flake.evaluateSystem(of: node)
   }
 
   /// Returns no findings, because Nix reports any error when it evaluates the release.
-  func buildFindings(of node: FleetNode, suggestions: CommandSuggestions) -> Report { Report() }
+  func checkBuiltRelease(of node: FleetNode, suggestions: CommandSuggestions) -> Report { Report() }
 
   func fetchKeptReleases(
     on node: FleetNode, answer: NodeAnswer, prerequisites: NodePrerequisites?, shell: NodeShell

@@ -18,7 +18,7 @@ struct PartialBundle: Sendable {
   /// `nil` if the node has nothing of it, or cannot tell.
   init?(of release: BuiltRelease?, for plan: ReleasePlan?) {
     guard let release, let bundle = release.bundle, let lacking = plan?.missing.map(Set.init),
-      let head = try? release.head(),
+      let head = try? release.readBundleHeader(),
       let manifest = BundleStart(head).manifest
     else { return nil }
     missing = manifest.files.filter { lacking.contains($0.digest.description) }

@@ -9,9 +9,9 @@ protocol ReleaseDriver: Sendable {
   func initialFiles(for node: FleetNode, answer: NodeAnswer, prerequisites: NodePrerequisites)
     -> [NodePrerequisites.File]
   /// Asks Nix for the node's release. Returns `nil` if Nix does not build it.
-  func evaluateRelease(of node: Name, in flake: FleetFlake) async throws(FlakeFailure) -> BuiltRelease?
+  func evaluateRelease(of node: Name, in flake: FleetFlake) async throws(FlakeError) -> BuiltRelease?
   /// Reports an error if `build` has not left a release that the node would accept.
-  func buildFindings(of node: FleetNode, suggestions: CommandSuggestions) -> Report
+  func checkBuiltRelease(of node: FleetNode, suggestions: CommandSuggestions) -> Report
   /// Returns the releases that the node can roll back to, latest first, or `nil` if it cannot list them.
   func fetchKeptReleases(
     on node: FleetNode, answer: NodeAnswer, prerequisites: NodePrerequisites?, shell: NodeShell

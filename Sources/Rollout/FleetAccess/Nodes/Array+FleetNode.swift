@@ -15,14 +15,14 @@ extension [FleetNode] {
   ///
   /// - Parameter decrypts: Pass `false` to find out only which files are missing, which needs no key.
   public func readContents(of store: SecretFolder, decrypts: Bool = true) -> StoreContents {
-    StoreContents(Set(flatMap(\.secrets.sources)), of: store, opens: decrypts)
+    StoreContents(reading: Set(flatMap(\.secrets.sources)), from: store, decrypts: decrypts)
   }
 
   /// Gives each node the values of its secrets. Returns the first error of a secret that exists but is unusable.
   @discardableResult public mutating func loadSecrets(from store: StoreContents) -> SecretError? {
     var firstError = store.failure
     for index in indices {
-      if let error = self[index].secrets.read(store) { firstError = firstError ?? error }
+      if let error = self[index].secrets.loadContents(from: store) { firstError = firstError ?? error }
     }
     return firstError
   }

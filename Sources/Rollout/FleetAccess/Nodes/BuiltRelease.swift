@@ -28,7 +28,7 @@ public struct BuiltRelease: Sendable {
   }
 
   /// Reads a node's directory in `out/FLEET`; `nil` if it has no bundle.
-  public init?(node: String) {
+  public init?(nodeDirectory node: String) {
     let folder = node + "/bundle"
     guard let name = try? HostFile.list(folder).map(\.name).first(where: { $0.hasSuffix(".tar") }),
       let (head, size) = try? Self.head(of: folder + "/" + name)
@@ -56,13 +56,13 @@ public struct BuiltRelease: Sendable {
   }
 
   /// The beginning of the bundle, which a node can check before it has the rest.
-  public func head() throws(HostError) -> [UInt8]? {
+  public func readBundleHeader() throws(HostError) -> [UInt8]? {
     guard let bundle else { return nil }
     return try Self.head(of: bundle.path).bytes
   }
 
   /// All of the bundle.
-  public var whole: BundleCopy? {
+  public var fullCopy: BundleCopy? {
     bundle.map { BundleCopy(of: $0.path, digest: digest, ranges: [0..<$0.size]) }
   }
 

@@ -14,7 +14,8 @@ extension FleetNode {
   }
 
   /// Returns an error if a rollout other than `run` is working on the node, and otherwise `nil`.
-  public func leaseFindings(_ answer: NodeAnswer, run: String?, suggestions: CommandSuggestions) -> Report? {
+  public func leaseFindings(for answer: NodeAnswer, run: String?, suggestions: CommandSuggestions) -> Report?
+  {
     if let lease = answer.status?.lease, lease.run != run {
       return finding(
         RolloutRules.held, message: "is held by the rollout \(lease.run) since \(lease.since)",
@@ -40,7 +41,7 @@ extension FleetNode {
   }
 
   /// Reports a machine whose distribution or version differs from the profile. Version 9.4 matches 9.
-  public func systemFindings(_ answer: NodeAnswer, suggestions: CommandSuggestions) -> Report {
+  public func distributionFindings(for answer: NodeAnswer, suggestions: CommandSuggestions) -> Report {
     guard case .distribution(let id, let version) = profile.target.system.value, system.runs(on: answer),
       !(answer.system + ".").hasPrefix("\(id) \(version).")
     else { return Report() }
@@ -53,7 +54,7 @@ extension FleetNode {
   }
 
   /// Reports an error if the machine that answered is not this node.
-  public func identityFindings(_ answer: NodeAnswer) -> Report {
+  public func identityFindings(for answer: NodeAnswer) -> Report {
     if let architecture, answer.architecture != architecture {
       let setting = Architecture(rawValue: answer.architecture).map {
         "set `target: {architecture: \($0.rawValue)}`, or "
@@ -80,12 +81,12 @@ extension FleetNode {
   }
 
   /// Reports a `remove` or `eject` that was interrupted on this node.
-  public func departureFindings(_ answer: NodeAnswer, suggestions: CommandSuggestions) -> Report {
+  public func departureFindings(for answer: NodeAnswer, suggestions: CommandSuggestions) -> Report {
     guard let kind = answer.departure else { return Report() }
     return finding(
       DepartureRules.unfinished, message: "was interrupted in `\(kind.rawValue)`",
       help:
-        "run `\(kind == .remove ? suggestions.remove("\(name)") : suggestions.eject("\(name)"))` to finish that"
+        "run `\(kind == .remove ? suggestions.removeCommand(for: "\(name)") : suggestions.ejectCommand(for: "\(name)"))` to finish that"
     )
   }
 

@@ -58,7 +58,8 @@ public struct FleetNode: Sendable {
   public var isDamaged: Bool = false
 
   init(
-    _ node: Node, declared: [Name: SecretDeclaration] = [:], results: String, isInLab: Bool = false,
+    _ node: Node, declaredSecrets declared: [Name: SecretDeclaration] = [:], buildDirectory results: String,
+    isInLab: Bool = false,
     doubts: NodeDoubts = NodeDoubts()
   ) {
     self.doubts = doubts
@@ -111,7 +112,7 @@ public struct FleetNode: Sendable {
 
   public var tasks: [NodeTask] { services.flatMap(\.tasks) }
 
-  public var tasksAfterUpdate: [NodeTask] { tasks.filter { $0.declared.trigger == .afterUpdate } }
+  public var tasksAfterUpdate: [NodeTask] { tasks.filter { $0.declaration.trigger == .afterUpdate } }
 
   /// Returns the service with which the node takes part in a quorum group.
   public func service(of group: QuorumGroup) -> Service? { services.first { $0.name == group.service.value } }
@@ -208,7 +209,7 @@ public struct FleetNode: Sendable {
   public var fullQuery: NodeQuestion {
     var query = shortQuery
     query.secrets = secrets.paths
-    query.certificates = secrets.certificates
+    query.certificates = secrets.certificatePaths
     // A machine is not set up just because it runs sshd, whose settings the profile has.
     let serving = services.filter { service in
       let own = service.profile

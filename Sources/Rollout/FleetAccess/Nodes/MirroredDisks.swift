@@ -6,7 +6,7 @@ public import NodeConnections
 /// The disks of a profile beside the arrays that run on its node. Partition labels tie the two together.
 public struct MirroredDisks {
   /// Why imagegen cannot replace a disk.
-  public struct Obstacle: Error {
+  public struct ReplacementError: Error {
     /// What follows the node's name.
     public let reason: String
     public let help: String
@@ -26,10 +26,12 @@ public struct MirroredDisks {
   }
 
   /// Refuses systems and layouts that need other steps.
-  public static func of(_ node: Node, arrays: [RunningArray]) throws(Obstacle) -> MirroredDisks {
+  public static func makeValidated(for node: Node, arrays: [RunningArray]) throws(ReplacementError)
+    -> MirroredDisks
+  {
     let table = "copy a good disk's table with `sgdisk --replicate=NEW GOOD && sgdisk --randomize-guids NEW`"
     guard let request = node.disk, let plan = DiskPlanner.plan(request).value else {
-      throw Obstacle(
+      throw ReplacementError(
         reason: "has no disk layout in its profile",
         help: "on the node, \(table), add its partitions with `mdadm --add`, and install the boot loader")
     }
@@ -49,17 +51,18 @@ public struct MirroredDisks {
         nil
       }
     if let other {
-      throw Obstacle(reason: other.what, help: "on the node, \(table), run `\(other.command)`, \(loader)")
+      throw ReplacementError(
+        reason: other.what, help: "on the node, \(table), run `\(other.command)`, \(loader)")
     }
     guard !plan.arrays.isEmpty else {
-      throw Obstacle(
+      throw ReplacementError(
         reason: "has no mdraid array in its profile",
-        help: "use `mdadm --add` for an array of your own; for a disk of the profile, " + installAgain)
+        help: "use `mdadm --add` for an array of your own; for a disk of the profile, " + reinstallationHelp)
     }
     return MirroredDisks(plan: plan, arrays: arrays)
   }
 
-  public static let installAgain =
+  public static let reinstallationHelp =
     "put the new disk into the profile, install the node again, and restore its data"
 
   /// The running array that a partition of the profile belongs into.
@@ -73,18 +76,18 @@ public struct MirroredDisks {
   }
 
   /// The member that a partition of the profile is, unless it has failed.
-  public func member(_ partition: DiskPlan.Partition) -> RunningArray.Member? {
+  public func workingMember(for partition: DiskPlan.Partition) -> RunningArray.Member? {
     array(of: partition)?.members.first { $0.label == partition.label && $0.state != .failed }
   }
 
   /// The disks that an array misses, in the plan's order.
   ///
   /// - Parameter array: `nil` for any.
-  public func lost(by array: RunningArray? = nil) -> [DiskPlan.Disk] {
+  public func missingDisks(from array: RunningArray? = nil) -> [DiskPlan.Disk] {
     plan.disks.filter { disk in
       disk.partitions.contains { partition in
         guard let own = self.array(of: partition), array == nil || array == own else { return false }
-        return own.missing > 0 && member(partition) == nil
+        return own.missing > 0 && workingMember(for: partition) == nil
       }
     }
   }

@@ -9,7 +9,7 @@ internal import RolloutPlanning
 /// The file systems of a node's data disks that are not mounted.
 public struct MissingDisks {
   /// Their mount points.
-  public let places: [String]
+  public let mountPoints: [String]
 
   private let node: FleetNode
   private let inFstab: [String]
@@ -18,7 +18,7 @@ public struct MissingDisks {
   public init(_ node: FleetNode, answer: NodeAnswer, suggestions: CommandSuggestions) {
     (self.node, self.inFstab, self.suggestions) = (node, answer.fstabPlaces, suggestions)
     // The hosts of a lab have no disks.
-    places = DataDisks(node.profile).mounts.map(\.place).filter {
+    mountPoints = DataDisks(node.profile).mounts.map(\.place).filter {
       !answer.mountPoints.contains($0) && (!node.isInLab || answer.fstabPlaces.contains($0))
     }
   }
@@ -26,12 +26,13 @@ public struct MissingDisks {
   /// - Parameter isForRollout: Whether a disk that no service uses is only a warning.
   public func report(isForRollout: Bool = false) -> Report {
     var report: Report = Report()
-    for place in places {
+    for place in mountPoints {
       let users: [String] = node.profile.services.filter { $0.dataMounts(on: node.profile).contains(place) }
         .map(\.name.value.description)
       let message: String =
         "has not mounted its data disk at \(place)" + (users.isEmpty ? "" : ", used by \(users.abridged())")
-      let mount: String = suggestions.run("systemctl start " + shellWord(place), on: node.name.description)
+      let mount: String = suggestions.command(
+        running: "systemctl start " + shellWord(place), on: node.name.description)
       // A host that lacks the line was set up in another way, and its services do not wait for the disk.
       let isAwaited: Bool = inFstab.contains(place)
       report.merge(

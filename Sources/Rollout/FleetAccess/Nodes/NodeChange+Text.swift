@@ -6,7 +6,7 @@ extension NodeChange.Commit {
   public var text: String { id.prefix(12) + (isDirty ? "-dirty" : "") }
 
   /// Whether a word is that name, with any number of digits.
-  public func isNamed(_ word: String) -> Bool {
+  public func matches(name word: String) -> Bool {
     word.hasSuffix("-dirty") == isDirty && id.hasPrefix(word.prefix { $0 != "-" })
   }
 }
@@ -18,7 +18,7 @@ extension NodeChange {
   public var author: String { terminalSafe("by \(run.operatorName) at \(date)") }
 
   /// `deployed by ci@runner at 2026-01-05T10:00:00Z, commit 3f2a9c81d07e`.
-  public var credit: String {
+  public var attribution: String {
     (action == .rollback ? "restored " : "deployed ") + author
       + terminalSafe(commit.map { ", commit \($0.text)" } ?? "")
   }

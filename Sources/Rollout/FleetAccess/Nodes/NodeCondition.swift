@@ -19,7 +19,7 @@ public enum NodeCondition: Hashable, Sendable {
   public var isKnown: Bool { if case .unknown = self { false } else { self != .unpinned } }
 
   /// Why it is not ready, as the end of a sentence that begins with its name.
-  public var fault: String? {
+  public var problem: String? {
     switch self {
     case .ready: nil
     case .broken(let units): "has units that are not ready: " + units.joined(separator: ", ")
@@ -33,10 +33,11 @@ public enum NodeCondition: Hashable, Sendable {
   /// Asks all of these nodes at the same time.
   ///
   /// - Parameter results: `out/FLEET`.
-  public static func of(_ profiles: [Node], results: String, knownHosts: String) async throws(HostError)
+  public static func query(_ profiles: [Node], buildDirectory results: String, knownHosts: String)
+    async throws(HostError)
     -> [Name: NodeCondition]
   {
-    let nodes: [FleetNode] = profiles.map { FleetNode($0, results: results) }
+    let nodes: [FleetNode] = profiles.map { FleetNode($0, buildDirectory: results) }
     return try await FleetSnapshot(querying: nodes, knownHosts: knownHosts).answers.mapValues(
       NodeCondition.init)
   }

@@ -10,7 +10,7 @@ internal import NodeUnits
 public struct NodeTask: Sendable {
   /// `SERVICE.TASK`.
   public let name: String
-  @Indirect public private(set) var declared: ServiceTask
+  @Indirect public private(set) var declaration: ServiceTask
   private let directory: String
   private var user: String?
   /// How the node finds another user than that, and whether it takes mounts to be that one.
@@ -31,7 +31,7 @@ public struct NodeTask: Sendable {
 
   public init(_ task: ServiceTask, of service: Service, on system: any NodeSystem, usesState: Bool = true) {
     name = "\(service.name.value).\(task.name)"
-    declared = task
+    declaration = task
     resolution = usesState ? DataLinks.resolution(for: task, of: service) : ""
     written = service.dataPaths.flatMap { ["--writes", $0.value] }
     directory = service.workingDirectory?.value.description ?? "/"
@@ -65,11 +65,11 @@ public struct NodeTask: Sendable {
   private mutating func chooseUser(like unit: String, of service: Service, usesState: Bool) {
     let isUnnamed: Bool = service.user == nil
     guard service.isGenerated else {
-      if isUnnamed, declared.runner == .service { identity = ["--like", unit] }
+      if isUnnamed, declaration.runner == .service { identity = ["--like", unit] }
       if isUnnamed, !service.state.isEmpty { identity += ["--owner", unit] }
       return
     }
-    if isUnnamed, declared.runner == .service {
+    if isUnnamed, declaration.runner == .service {
       (user, identity) = (service.dynamicUser?.description, ["--dynamic"])
     } else if user == nil || service.state.isEmpty || !usesState {
       return
@@ -107,7 +107,7 @@ public struct NodeTask: Sendable {
   }
 
   /// Runs a command of the operator's in place of a script, and returns its exit status.
-  public func attend(_ command: [String], on host: RemoteHost, shell: NodeShell)
+  public func runInteractively(_ command: [String], on host: RemoteHost, shell: NodeShell)
     async throws(ConnectionFailure)
     -> Int32
   {
@@ -140,14 +140,16 @@ public struct NodeTask: Sendable {
     /// The digest of the release that it sees, staged or active.
     public var release: String?
     /// Directories that it must not change.
-    var protected: [String]
+    var readOnlyDirectories: [String]
 
-    public init(member: Name? = nil, successor: Name? = nil, release: String? = nil, protected: [String] = [])
-    {
+    public init(
+      member: Name? = nil, successor: Name? = nil, release: String? = nil,
+      readOnlyDirectories protected: [String] = []
+    ) {
       self.member = member
       self.successor = successor
       self.release = release
-      self.protected = protected
+      self.readOnlyDirectories = protected
     }
   }
 
@@ -160,15 +162,16 @@ public struct NodeTask: Sendable {
     ].compactMap(\.self)
     let values: [String] =
       identity + (occasion.release.map { ["--view", $0] + places } ?? [])
-      + occasion.protected.flatMap { ["--read-only", $0] } + variables + names
+      + occasion.readOnlyDirectories.flatMap { ["--read-only", $0] } + variables + names
     let options: [String] = names.map { "--env=" + $0 } + (occasion.release == nil ? [] : ["--new"])
-    let contained: [String]? = launcher.map { $0.words(before: declared, options) + command }
+    let contained: [String]? = launcher.map { $0.words(before: declaration, options) + command }
     return try await shell.runTask(
-      name, script: contained == nil ? resolution + declared.script : #"exec "$@""#,
+      name, script: contained == nil ? resolution + declaration.script : #"exec "$@""#,
       arguments: (contained ?? []) + arguments, variables: written + values, directory: directory,
       user: user,
-      seconds: max(1, declared.timeout.milliseconds / 1000), isApart: needsMounts || occasion.release != nil,
-      scope: declared.trigger == .restore ? BundleManifest.RestorableData.taskUnit : nil,
+      seconds: max(1, declaration.timeout.milliseconds / 1000),
+      isApart: needsMounts || occasion.release != nil,
+      scope: declaration.trigger == .restore ? BundleManifest.RestorableData.taskUnit : nil,
       relaying: relay, on: host)
   }
 }

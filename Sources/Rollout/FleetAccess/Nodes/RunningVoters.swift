@@ -14,8 +14,10 @@ extension RunningVoters {
   /// Asks all of these nodes at the same time.
   ///
   /// - Parameter results: `out/FLEET`.
-  public init(asking voters: [Node], results: String, knownHosts: String) async throws(HostError) {
-    let nodes = voters.map { FleetNode($0, results: results) }
+  public init(querying voters: [Node], buildDirectory results: String, knownHosts: String)
+    async throws(HostError)
+  {
+    let nodes = voters.map { FleetNode($0, buildDirectory: results) }
     let snapshot = try await FleetSnapshot(querying: nodes, knownHosts: knownHosts)
     answering = Set(nodes.map(\.name).filter { snapshot[$0] != nil || snapshot.stateError(of: $0) != nil })
     ready = nodes.reduce(into: [:]) { ready, node in

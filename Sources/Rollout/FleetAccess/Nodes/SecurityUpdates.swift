@@ -18,7 +18,7 @@ public struct SecurityUpdates {
 
   /// - Parameter suites: Those of apt's sources; `nil` if apt cannot read them.
   public func report(on node: FleetNode, suites: [String]?, suggestions: CommandSuggestions) -> Report {
-    let there = { (command: String) in suggestions.run(command, on: node.name.description) }
+    let there = { (command: String) in suggestions.command(running: command, on: node.name.description) }
     guard let suites else {
       return node.finding(
         SecurityRules.noSecuritySuite, message: "may get no security updates: apt cannot read its sources",

@@ -9,11 +9,11 @@ internal import SecretStore
 public struct AuthorityHandover: Sendable {
   public let name: Name
   /// Nodes that have a former CA.
-  private(set) var behind: [Name] = []
+  private(set) var outdatedNodes: [Name] = []
   /// Nodes that have to trust the new CA before any peer has a certificate of it, each with that file.
-  public private(set) var untrusting: [Name: [UInt8]] = [:]
+  public private(set) var pendingTrustFiles: [Name: [UInt8]] = [:]
   /// The file that comes with the new certificates while peers still have old ones; `nil` once it can be the store's.
-  private(set) var bridge: [UInt8]?
+  private(set) var transitionalFile: [UInt8]?
 
   /// `nil` unless a node has a former CA. The first certificate of a file is that of the CA which has signed the node's own.
   init?(_ name: Name, in store: SecretFolder, nodes: [FleetNode], snapshot: FleetSnapshot)
@@ -36,7 +36,7 @@ public struct AuthorityHandover: Sendable {
         let file = node.secrets.file(ofAuthority: name).flatMap({ answer.certificates[$0.path] })
       else { continue }
       let found: [CertificateFacts] = CertificateFacts.all(in: file)
-      if found.contains(where: { former.contains($0.identifier) }) { behind.append(node.name) }
+      if found.contains(where: { former.contains($0.identifier) }) { outdatedNodes.append(node.name) }
       // A node that is down loses nothing, and would fail each further step.
       guard status.unconfirmed != nil || snapshot.state(of: node).state != .unready else { continue }
       running.append((node.name, found.map(\.identifier), file, status.unconfirmed != nil))
@@ -44,17 +44,17 @@ public struct AuthorityHandover: Sendable {
         certificates[facts.identifier] = facts.pem
       }
     }
-    guard !behind.isEmpty else { return nil }
+    guard !outdatedNodes.isEmpty else { return nil }
     let waiting = running.filter { $0.identifiers.first.map(former.contains) == true }
     // For a node that has missed all of it, the others do not trust the old CA again.
     guard !waiting.isEmpty, running.count > 1, !running.contains(where: { $0.identifiers == [new] })
     else { return }
-    bridge = own + former.flatMap { certificates[$0] ?? [] }
+    transitionalFile = own + former.flatMap { certificates[$0] ?? [] }
     for node in waiting where !node.identifiers.contains(new) {
-      untrusting[node.node] = node.file + (node.file.last == 10 ? [] : [10]) + own
+      pendingTrustFiles[node.node] = node.file + (node.file.last == 10 ? [] : [10]) + own
     }
-    for node in waiting where node.isUnconfirmed && untrusting[node.node] == nil {
-      untrusting[node.node] = node.file
+    for node in waiting where node.isUnconfirmed && pendingTrustFiles[node.node] == nil {
+      pendingTrustFiles[node.node] = node.file
     }
   }
 }

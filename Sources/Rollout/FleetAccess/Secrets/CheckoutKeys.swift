@@ -14,35 +14,35 @@ public struct CheckoutKeys: Sendable {
     case otherKeys(Set<String>)
     case revoked
     /// A file of its keys cannot be read.
-    case fault(String)
+    case unreadableKeys(String)
     /// It has no keys, and nothing shows that its secrets are from this store.
     case otherSecrets
   }
 
   private let store: SecretFolder
   /// Identifiers of the keys that can sign here.
-  public private(set) var held: Set<String> = []
+  public private(set) var signingKeyIDs: Set<String> = []
   /// Those of the keys that they have replaced, which nodes trust until their next rollout.
-  private var former: Set<String> = []
+  private var previousKeyIDs: Set<String> = []
   /// Whether the checkout is an old commit on purpose.
   public var isDowngrade: Bool = false
   /// The `.pub` files, those of other signers too.
-  public private(set) var published: [(name: String, key: ReleasePublicKey)] = []
+  public private(set) var publishedKeys: [(name: String, key: ReleasePublicKey)] = []
 
   public init(_ store: SecretFolder) throws(SecretError) {
     self.store = store
     for file in try SecretError.onHost({ () throws(HostError) in try store.releaseFiles() }) {
       let bytes = try store.read(file)
       if !file.isPrivate {
-        if let key = ReleasePublicKey(line: bytes) { published.append((file.name, key)) }
+        if let key = ReleasePublicKey(line: bytes) { publishedKeys.append((file.name, key)) }
       } else if let signer = ReleaseSigner(store, key: file), signer.sign(Array("imagegen/held".utf8)) != nil
       {
-        held.insert(signer.publicKey.identifier)
+        signingKeyIDs.insert(signer.publicKey.identifier)
       }
     }
     for file in try SecretError.onHost({ () throws(HostError) in try store.formerReleaseKeys() }) {
       if let signer = ReleaseSigner(store, key: file), signer.sign(Array("imagegen/held".utf8)) != nil {
-        former.insert(signer.publicKey.identifier)
+        previousKeyIDs.insert(signer.publicKey.identifier)
       }
     }
   }
@@ -52,13 +52,14 @@ public struct CheckoutKeys: Sendable {
   /// - Parameter node: With its secrets read.
   public func distrust(of node: FleetNode, answer: NodeAnswer) -> Distrust? {
     let trust = answer.trust
-    if let fault = trust.fault { return .fault(fault) }
-    if !held.isEmpty, held.isSubset(of: trust.revoked) { return .revoked }
+    if let fault = trust.fault { return .unreadableKeys(fault) }
+    if !signingKeyIDs.isEmpty, signingKeyIDs.isSubset(of: trust.revoked) { return .revoked }
     guard trust.keys.isEmpty else {
-      return held.union(former).isDisjoint(with: trust.trusted) ? .otherKeys(trust.trusted) : nil
+      return signingKeyIDs.union(previousKeyIDs).isDisjoint(with: trust.trusted)
+        ? .otherKeys(trust.trusted) : nil
     }
     // The node is about to get the public keys.
-    if held.isEmpty, !published.isEmpty, answer.status?.release != nil { return .otherKeys([]) }
+    if signingKeyIDs.isEmpty, !publishedKeys.isEmpty, answer.status?.release != nil { return .otherKeys([]) }
     let found = node.secrets.files.filter { $0.stored?.isPrivate == true && answer.secrets[$0.path] != nil }
     let isSame = { (file: DeliveredFile) in file.digest == answer.secrets[file.path] }
     // Two stores may have been given the same value, and a machine that is taken over has its own host key.
@@ -67,19 +68,20 @@ public struct CheckoutKeys: Sendable {
   }
 
   /// One finding for all nodes with the same reason. Another node's machine is reported as that.
-  public func findings(
-    _ nodes: [FleetNode], snapshot: FleetSnapshot, suggestions: CommandSuggestions, severity: Severity? = nil
+  public func trustFindings(
+    for nodes: [FleetNode], snapshot: FleetSnapshot, suggestions: CommandSuggestions,
+    severity: Severity? = nil
   ) -> Report {
     var names: [Distrust: [Name]] = [:]
     var surplus: [String: [FleetNode]] = [:]
     var isTrustedElsewhere = false
     for node in nodes where node.profile.ownConfiguration == nil {
-      guard let answer = snapshot[node.name], !node.identityFindings(answer).hasErrors else { continue }
+      guard let answer = snapshot[node.name], !node.identityFindings(for: answer).hasErrors else { continue }
       if let distrust = distrust(of: node, answer: answer) {
         names[distrust, default: []].append(node.name)
       } else if !answer.trust.keys.isEmpty {
         isTrustedElsewhere = true
-        for key in answer.trust.trusted.subtracting(published.map(\.key.identifier) + former) {
+        for key in answer.trust.trusted.subtracting(publishedKeys.map(\.key.identifier) + previousKeyIDs) {
           surplus[key, default: []].append(node)
         }
       }
@@ -101,8 +103,8 @@ public struct CheckoutKeys: Sendable {
   private func unknownKeys(_ nodes: [String: [FleetNode]], suggestions: CommandSuggestions) -> Report {
     nodes.sorted { $0.key < $1.key }.reduce(into: Report()) { report, entry in
       let (key, nodes) = entry
-      let removal: String = suggestions.run(
-        "grep -l \(key) \(NodeTrust.directory)/*.pub | xargs rm", on: nodes[0].name.description)
+      let removal: String = suggestions.command(
+        running: "grep -l \(key) \(NodeTrust.directory)/*.pub | xargs rm", on: nodes[0].name.description)
       report.add(
         Diagnostic(
           SecretRules.unknownKey,
@@ -124,16 +126,16 @@ public struct CheckoutKeys: Sendable {
         "\(store.path) has none of their release keys", suggestions.currentStoreAdvice(path: store.path)
       )
     }
-    let anew = "`\(suggestions.adoptNodes)`"
+    let anew = "`\(suggestions.adoptCommand)`"
     let get = "get the fleet's current store from git, from whoever deployed last or from a backup"
     let lost =
       "\(get); only if every copy is lost, run "
-      + (held.isEmpty
+      + (signingKeyIDs.isEmpty
         ? "`\(suggestions.command(.secrets, "--start-anew"))`, then \(anew)"
         : "\(anew) to see what that costs")
     switch distrust {
     case .otherKeys(let keys):
-      let own = held.isEmpty ? "no private release key" : "the release key \(list(held))"
+      let own = signingKeyIDs.isEmpty ? "no private release key" : "the release key \(list(signingKeyIDs))"
       let missed =
         "; if a node has missed a new release key, copy that to it as docs/operating/secrets.md says"
       return (
@@ -142,11 +144,11 @@ public struct CheckoutKeys: Sendable {
       )
     case .revoked:
       return (
-        "its release key \(list(held)) is revoked",
+        "its release key \(list(signingKeyIDs)) is revoked",
         "\(get); if this is it, run `\(suggestions.command(.secrets, "--release-key", "next"))`, "
           + "and copy release-next.pub to \(NodeTrust.directory) on each node"
       )
-    case .fault(let fault):
+    case .unreadableKeys(let fault):
       return ("ND002: \(fault)", "correct the file on the node, then run `\(suggestions.retry)`")
     case .otherSecrets: return ("the secrets there are not those of \(store.path)", lost)
     }

@@ -48,7 +48,7 @@ public struct DeliveredFile: Sendable {
   }
 
   /// Under which the node keeps its values. A host key is never replaced, and so needs no copy.
-  public var key: SecretHistory.Key? { role == .hostKey ? nil : stored?.path }
+  public var historyKey: SecretHistory.Key? { role == .hostKey ? nil : stored?.path }
 }
 
 extension DeliveredFile {
@@ -69,7 +69,7 @@ extension DeliveredFile {
   }
 
   /// The command that creates it, or puts it into the store.
-  public func supply(on node: Name, of fleet: Fleet, suggestions: CommandSuggestions) -> String {
+  public func supplyCommand(for node: Name, in fleet: Fleet, suggestions: CommandSuggestions) -> String {
     reference.map { fleet.command(supplying: $0, on: node).description } ?? suggestions.command(.build)
   }
 

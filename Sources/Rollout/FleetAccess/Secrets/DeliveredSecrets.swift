@@ -23,7 +23,7 @@ public struct DeliveredSecrets: Sendable {
 
   public var paths: [String] { files.map(\.path) }
   /// Paths of certificates, those of CAs included.
-  public var certificates: [String] { files.filter(\.isCertificate).map(\.path) }
+  public var certificatePaths: [String] { files.filter(\.isCertificate).map(\.path) }
   /// The files of the store that they are made of.
   public var sources: [SecretFile] { files.flatMap { $0.source?.files ?? [] } }
 
@@ -36,7 +36,7 @@ public struct DeliveredSecrets: Sendable {
   public func names(of paths: [String]) -> [String] { files(at: paths).filter { $0.stored != nil }.names }
 
   /// Takes what the store has; the result says why a file cannot be made of that.
-  public mutating func read(_ store: StoreContents) -> SecretError? {
+  public mutating func loadContents(from store: StoreContents) -> SecretError? {
     self.store = store
     var failure: SecretError?
     for (index, file) in files.enumerated() {
@@ -58,7 +58,9 @@ public struct DeliveredSecrets: Sendable {
   /// Delivers other certificates for some CAs than the store has.
   ///
   /// - Parameter alone: Whether nothing else is delivered.
-  public mutating func trust(_ certificates: [Name: [UInt8]], alone: Bool) {
+  public mutating func overrideAuthorityFiles(
+    with certificates: [Name: [UInt8]], removingOtherFiles alone: Bool
+  ) {
     files = files.compactMap { file in
       guard case .authority(let name) = file.role, let bytes = certificates[name] else {
         return alone ? nil : file
@@ -70,7 +72,7 @@ public struct DeliveredSecrets: Sendable {
   }
 
   /// Whether the node has a host key that is not the store's. Other tools may decrypt their secrets with it.
-  public func keepsHostKey(on answer: NodeAnswer?) -> Bool {
+  public func keepsHostKey(given answer: NodeAnswer?) -> Bool {
     files.contains { file in
       file.role == .hostKey && file.stored?.isPrivate == true
         && answer?.secrets[file.path].map { $0 != file.digest } == true
@@ -78,19 +80,20 @@ public struct DeliveredSecrets: Sendable {
   }
 
   /// The files that a node should have of these.
-  public func wanted(on answer: NodeAnswer?) -> [DeliveredFile] {
-    keepsHostKey(on: answer) ? files.filter { $0.role != .hostKey } : files
+  public func expectedFiles(given answer: NodeAnswer?) -> [DeliveredFile] {
+    keepsHostKey(given: answer) ? files.filter { $0.role != .hostKey } : files
   }
 
   /// Files that neither the store nor the build has.
-  public func missing(on answer: NodeAnswer?) -> [DeliveredFile] {
-    wanted(on: answer).filter { file in
+  public func missingFiles(given answer: NodeAnswer?) -> [DeliveredFile] {
+    expectedFiles(given: answer).filter { file in
       file.source == nil ? file.bytes == nil : file.stored.flatMap { store?.missing.contains($0) } == true
     }
   }
 
   /// Files that the node lacks, or has with another content.
-  public func changed(on answer: NodeAnswer) -> [String] {
-    wanted(on: answer).filter { $0.digest != nil && $0.digest != answer.secrets[$0.path] }.map(\.path)
+  public func changedPaths(given answer: NodeAnswer) -> [String] {
+    expectedFiles(given: answer).filter { $0.digest != nil && $0.digest != answer.secrets[$0.path] }.map(
+      \.path)
   }
 }

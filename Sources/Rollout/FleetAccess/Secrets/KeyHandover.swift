@@ -24,7 +24,7 @@ public struct KeyHandover: Sendable {
     let known: [FleetNode] = nodes.filter {
       snapshot[$0.name].map($0.identityFindings)?.hasErrors == false
     }
-    let former: Set<String> = try store.formerReleaseKeyIDs()
+    let former: Set<String> = try store.previousReleaseKeyIDs()
     let pins: [Name: HostKeyPins.Pins] = try HostKeyPins.pins(of: known.map(\.pins), in: store)
     for node in known {
       let files: [String] = (snapshot[node.name]?.trust.files ?? [:]).filter { former.contains($0.value) }
@@ -40,43 +40,44 @@ public struct KeyHandover: Sendable {
   public var isEmpty: Bool { releaseKeys.isEmpty && authorities.isEmpty && hostKeys.isEmpty }
 
   /// Nodes that need a rollout of CA files before any other.
-  public var untrusting: Set<Name> { Set(authorities.flatMap(\.untrusting.keys)) }
+  public var nodesAwaitingTrust: Set<Name> { Set(authorities.flatMap(\.pendingTrustFiles.keys)) }
 
   /// Whether a rollout leaves former CAs on the nodes, for another one to drop.
-  public var leavesAuthorities: Bool { authorities.contains { $0.bridge != nil } }
+  public var leavesPreviousAuthorities: Bool { authorities.contains { $0.transitionalFile != nil } }
 
   /// Gives nodes the CA files of the rollout in which they learn to trust, or else of the one that follows it.
-  public func apply(to nodes: inout [FleetNode], onlyTrust: Bool) {
+  public func assignAuthorityFiles(to nodes: inout [FleetNode], isTrustRollout onlyTrust: Bool) {
     for index in nodes.indices {
       let files: [Name: [UInt8]] = authorities.reduce(into: [:]) { files, authority in
-        files[authority.name] = onlyTrust ? authority.untrusting[nodes[index].name] : authority.bridge
+        files[authority.name] =
+          onlyTrust ? authority.pendingTrustFiles[nodes[index].name] : authority.transitionalFile
       }
-      nodes[index].secrets.trust(files, alone: onlyTrust)
+      nodes[index].secrets.overrideAuthorityFiles(with: files, removingOtherFiles: onlyTrust)
     }
   }
 
   /// Lines of a plan before its steps.
-  public var linesBefore: [String] {
+  public var linesBeforeSteps: [String] {
     let keys: [String] =
       releaseKeys.isEmpty
       ? [] : ["first: \(releaseKeys.keys.sorted().abridged): the new release key replaces the old one"]
     return keys
-      + authorities.filter { !$0.untrusting.isEmpty }.map {
-        "first: \($0.untrusting.keys.sorted().abridged): a rollout adds the new CA \($0.name) to the old one"
+      + authorities.filter { !$0.pendingTrustFiles.isEmpty }.map {
+        "first: \($0.pendingTrustFiles.keys.sorted().abridged): a rollout adds the new CA \($0.name) to the old one"
       }
   }
 
-  public var linesAfter: [String] {
-    authorities.filter { $0.bridge != nil }.map { "then: a rollout drops the old CA \($0.name)" }
+  public var linesAfterSteps: [String] {
+    authorities.filter { $0.transitionalFile != nil }.map { "then: a rollout drops the old CA \($0.name)" }
       + (hostKeys.isEmpty
         ? [] : ["then: \(hostKeys.keys.sorted().abridged): the new host key replaces the old one"])
   }
 
   /// For `status`.
-  public func warnings(_ suggestions: CommandSuggestions) -> Report {
+  public func warnings(suggestions: CommandSuggestions) -> Report {
     let kinds: [(nodes: [Name], text: String)] =
       [(Array(releaseKeys.keys), "the former release key is still trusted by")]
-      + authorities.map { ($0.behind, "the former CA \($0.name) is still trusted by") }
+      + authorities.map { ($0.outdatedNodes, "the former CA \($0.name) is still trusted by") }
       + [(Array(hostKeys.keys), "a former host key is still pinned for")]
     return kinds.filter { !$0.nodes.isEmpty }.reduce(into: Report()) { report, kind in
       report.add(

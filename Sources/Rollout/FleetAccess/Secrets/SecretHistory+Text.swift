@@ -8,7 +8,8 @@ extension SecretHistory {
     var lines = dataKeys.map { ["key32", $0] }
     for (key, entry) in entries {
       lines.append(
-        ["secret", key, "\(entry.generation)", entry.value, entry.previous ?? "-"] + entry.left.sorted())
+        ["secret", key, "\(entry.generation)", entry.value, entry.previous ?? "-"]
+          + entry.replacedValues.sorted())
     }
     for (word, files) in [("file", files), ("next", announced)] {
       lines += files.map { [word, $0.key, $0.value.mark, $0.value.key ?? "-"] }
@@ -28,14 +29,14 @@ extension SecretHistory {
         guard let generation = Int32(words[2]) else { return nil }
         entries[words[1]] = Entry(
           value: words[3], previous: words[4] == "-" ? nil : words[4], generation: Int(generation),
-          left: Set(words[5...]))
+          replacedValues: Set(words[5...]))
       case ("file", 4): files[words[1]] = Self.file(words)
       case ("next", 4): announced[words[1]] = Self.file(words)
       default: return nil
       }
     }
     // Marks become names of files.
-    let marks = kept.union(entries.values.flatMap(\.left))
+    let marks = retainedMarks.union(entries.values.flatMap(\.replacedValues))
     guard marks.allSatisfy({ SHA256Digest($0) != nil }) else { return nil }
   }
 

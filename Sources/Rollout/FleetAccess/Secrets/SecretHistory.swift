@@ -17,7 +17,7 @@ public struct SecretHistory: Equatable, Sendable {
     /// The same for secrets that changed together, and higher for later changes.
     public var generation = 0
     /// Values that a rollout has replaced.
-    public var left: Set<Mark> = []
+    public var replacedValues: Set<Mark> = []
   }
 
   public struct File: Equatable, Sendable {
@@ -51,16 +51,16 @@ public struct SecretHistory: Equatable, Sendable {
   public func mark(of value: [UInt8]) -> Mark { mark(digest: SHA256.digest(of: value).description) }
 
   /// The secrets in `files`.
-  public var running: Set<Key> { Set(files.values.compactMap(\.key)) }
+  public var activeKeys: Set<Key> { Set(files.values.compactMap(\.key)) }
 
   /// The values that the node has to keep.
-  public var kept: Set<Mark> {
+  public var retainedMarks: Set<Mark> {
     Set(entries.values.map(\.value)).union(entries.values.compactMap(\.previous))
   }
 
-  public func hasLeft(_ value: [UInt8], of key: Key) -> Bool {
+  public func hasReplaced(_ value: [UInt8], of key: Key) -> Bool {
     let mark = mark(of: value)
-    return entries[key].map { $0.value != mark && $0.left.contains(mark) } ?? false
+    return entries[key].map { $0.value != mark && $0.replacedValues.contains(mark) } ?? false
   }
 
   /// Follows what has happened on the node since the record was written.
@@ -69,7 +69,7 @@ public struct SecretHistory: Equatable, Sendable {
   ///   - found: The files that are there, each with the key that the profiles have for its path, or else the path.
   ///   - isFinal: The node is not about to go back.
   ///   - hasLeftovers: Files stay when a release no longer has them, as on NixOS.
-  mutating func observe(_ found: [String: File], isFinal: Bool, hasLeftovers: Bool) {
+  mutating func reconcile(with found: [String: File], isFinal: Bool, hasLeftovers: Bool) {
     let generation = (entries.values.map(\.generation).max() ?? 0) + 1
     var found = found
     if isFinal, !announced.isEmpty, announced.allSatisfy({ found[$0.key]?.mark == $0.value.mark }) {
@@ -82,7 +82,7 @@ public struct SecretHistory: Equatable, Sendable {
     // All else is the work of a rollback, of an earlier version or of a person. A rollout may undo it, so nothing is left.
     let recorded = files
     if isFinal { files = files.filter { found[$0.key]?.mark == $0.value.mark } }
-    var running = running
+    var running = activeKeys
     for (path, file) in found.sorted(by: { $0.key < $1.key })
     where files[path] == nil && (recorded[path] != nil || announced[path]?.mark != file.mark) {
       var key = (recorded[path] ?? file).key
@@ -97,20 +97,20 @@ public struct SecretHistory: Equatable, Sendable {
   }
 
   /// Gives a name to what was kept of an unknown file.
-  mutating func identify(_ path: String, as key: Key) {
+  mutating func identifyFile(at path: String, as key: Key) {
     guard entries[key] == nil, let entry = entries.removeValue(forKey: path) else { return }
     entries[key] = entry
     if let file = files[path], file.key == path { files[path] = File(mark: file.mark, key: key) }
   }
 
   /// Lets a renamed secret keep its past. The old name stays for the releases that have it.
-  mutating func carry(_ key: Key, to new: Key) {
+  mutating func copyEntry(from key: Key, to new: Key) {
     guard entries[new] == nil else { return }
     entries[new] = entries[key]
     if dataKeys.contains(key) { dataKeys.insert(new) }
   }
 
-  public mutating func forget(_ key: Key) {
+  public mutating func removeEntry(for key: Key) {
     entries[key] = nil
     dataKeys.remove(key)
   }
@@ -119,9 +119,11 @@ public struct SecretHistory: Equatable, Sendable {
     guard let key = file.key, entries[key]?.value != file.mark else { return }
     var entry = Entry(value: file.mark)
     if let old = entries[key] {
-      (entry.previous, entry.generation, entry.left) = (old.value, generation, old.left)
+      (entry.previous, entry.generation, entry.replacedValues) = (old.value, generation, old.replacedValues)
       if leaves {
-        entry.left = old.left.union([old.value, old.previous ?? old.value]).subtracting([file.mark])
+        entry.replacedValues = old.replacedValues.union([old.value, old.previous ?? old.value]).subtracting([
+          file.mark
+        ])
       }
     }
     entries[key] = entry
@@ -130,8 +132,8 @@ public struct SecretHistory: Equatable, Sendable {
 
 extension SecretHistory {
   /// Whether a file of the store has a value that a rollout has replaced on the node.
-  public func hasLeft(_ file: DeliveredFile) -> Bool {
-    guard let bytes = file.bytes, let key = file.key else { return false }
-    return hasLeft(bytes, of: key)
+  public func hasReplacedValue(of file: DeliveredFile) -> Bool {
+    guard let bytes = file.bytes, let key = file.historyKey else { return false }
+    return hasReplaced(bytes, of: key)
   }
 }

@@ -4,7 +4,7 @@ public import SecretStore
 
 /// What a command has read of a store. Each file is opened once, so a plan and its run see the same values.
 public struct StoreContents: Sendable {
-  public let folder: SecretFolder
+  public let directory: SecretFolder
   public private(set) var values: [SecretFile: [UInt8]] = [:]
   public private(set) var missing: Set<SecretFile> = []
   /// Why the first file that is there could not be read.
@@ -13,8 +13,8 @@ public struct StoreContents: Sendable {
   public private(set) var restored: Set<SecretFile> = []
 
   /// - Parameter opens: Without it, only `missing` is known, and no key is needed.
-  public init(_ files: Set<SecretFile>, of folder: SecretFolder, opens: Bool = true) {
-    self.folder = folder
+  public init(reading files: Set<SecretFile>, from folder: SecretFolder, decrypts opens: Bool = true) {
+    self.directory = folder
     guard opens else {
       missing = files.filter { (try? folder.state(of: $0)) == .missing }
       return
@@ -40,7 +40,7 @@ public struct StoreContents: Sendable {
 
 extension SecretFolder {
   /// Those of the release keys that `secrets rekey` has replaced. Needs no key.
-  public func formerReleaseKeyIDs() throws(HostError) -> Set<String> {
+  public func previousReleaseKeyIDs() throws(HostError) -> Set<String> {
     Set(
       try formerReleaseKeys().compactMap { try? read($0.publicHalf) }.compactMap {
         ReleasePublicKey(line: $0)?.identifier
@@ -55,10 +55,12 @@ extension SecretFolder {
   /// Writes values that come from the nodes.
   ///
   /// - Parameter isKept: Whether a node has the value that a file has now. If none has, it is set aside in the store.
-  public func take(_ values: [SecretFile: [UInt8]], isKept: ([UInt8]) -> Bool) throws(SecretError) {
+  public func writeRecoveredValues(_ values: [SecretFile: [UInt8]], isKept: ([UInt8]) -> Bool)
+    throws(SecretError)
+  {
     guard !values.isEmpty else { return }
     try transaction { draft throws(SecretError) in
-      let old = StoreContents(Set(values.keys), of: draft)
+      let old = StoreContents(reading: Set(values.keys), from: draft)
       if let failure = old.failure { throw failure }
       for (file, value) in values.sorted(by: { $0.key < $1.key }) {
         if let former = old.values[file], former != value, !isKept(former) {

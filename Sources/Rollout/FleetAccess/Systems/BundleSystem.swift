@@ -32,5 +32,5 @@ struct BundleSystem: NodeSystem {
     "fix the cause, then run `\(suggestions.retry)`"
   }
 
-  func loadRelease(in directory: String) -> BuiltRelease? { BuiltRelease(node: directory) }
+  func loadRelease(in directory: String) -> BuiltRelease? { BuiltRelease(nodeDirectory: directory) }
 }

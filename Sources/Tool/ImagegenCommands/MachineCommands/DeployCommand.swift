@@ -146,7 +146,7 @@ struct DeployCommand: RolloutCommand {
     settings.isResuming = payload == .lastBuild
     settings.allowsDowngrade = allowsDowngrade
     settings.overwrittenLinePrefixes = keptLinesToOverwrite
-    settings.chooseData { option in option == missingDataPolicy?.rawValue }
+    settings.selectDataChoice { option in option == missingDataPolicy?.rawValue }
     settings.directoriesToSetAside = directoriesToSetAside
   }
 

@@ -67,13 +67,13 @@ struct DiskReplaceCommand: MachineCommand {
       }
       report = try await session.withNodes(of: part, words: repeatedArguments) { fleet in
         let planned = try await DiskReplacement.plan(
-          for: node, of: fleet, with: disk, mayErase: mayErase)
+          for: node, of: fleet, newDisk: disk, mayErase: mayErase)
         guard let plan = planned.value else { return planned.report }
-        members = plan.members
+        members = plan.jsonMembers
         guard try confirm(plan, in: session) else { return planned.report }
         let findings = await plan.execute()
         isReplaced = !findings.hasErrors
-        if isReplaced { session.tell(plan.farewell) }
+        if isReplaced { session.tell(plan.completionMessage) }
         return findings
       }
     }

@@ -37,7 +37,7 @@ struct EjectCommand: MachineCommand {
       try await runner.withConnectedFleet(of: part, offering: command) { fleet in
         let settings = try rollout.resolve(for: part.nodes, in: fleet, jobs: session.jobs)
         return try await runner.runRemoval(in: fleet) {
-          try await FleetEjection(settings, of: fleet)
+          try await FleetEjection(options: settings, fleet: fleet)
         }
       }
     }

@@ -63,7 +63,7 @@ struct RemoveCommand: MachineCommand {
             help: "run `\(imagegen: .remove, nodeName)`")
         }
         return try await runner.runRemoval(in: fleet) {
-          try await MemberRemoval(of: node, from: fleet, scope)
+          try await MemberRemoval(of: node, from: fleet, scope: scope)
         }
       }
     }

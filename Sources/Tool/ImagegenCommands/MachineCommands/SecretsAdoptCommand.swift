@@ -40,7 +40,7 @@ struct SecretsAdoptCommand: MachineCommand {
       try await runner.withConnectedFleet(of: part, offering: command) { connectedFleet in
         let settings = try rollout.resolve(for: part.nodes, in: connectedFleet, jobs: session.jobs) {
           settings in
-          settings.secrets.startsAnew = true
+          settings.secrets.adoptsNewStore = true
         }
         return try await runner.recoverSecrets(from: connectedFleet, settings: settings)
       }

@@ -24,7 +24,7 @@ enum ExecCommand {
     var status: Int32?
     let report: Report = try await session.withChosenNodes(of: selection, words: names + ["--"] + command) {
       nodes in
-      let ended: Checked<Int32> = try await console.run(on: nodes[0], tell: session.tell)
+      let ended: Checked<Int32> = try await console.run(on: nodes[0], log: session.tell)
       status = ended.value
       return ended.report
     }

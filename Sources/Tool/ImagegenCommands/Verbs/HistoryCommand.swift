@@ -16,9 +16,9 @@ enum HistoryCommand {
     var nodes: [JSONValue] = []
     for part in selection.parts where !selection.report.hasErrors {
       let found = try await session.withReachableNodes(of: part, words: operands.words) { fleet, _ in
-        let history = await FleetHistory(of: part.nodes, in: fleet)
+        let history = await FleetHistory(querying: part.nodes, in: fleet)
         if session.format == .text { try Console.print(rows: history.text + TextTable.text(history.rows)) }
-        nodes += history.values
+        nodes += history.jsonObjects
         return history.report
       }
       report.merge(found)

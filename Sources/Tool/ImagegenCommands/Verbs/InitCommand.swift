@@ -164,18 +164,19 @@ enum InitCommand {
     }
     let new = try newFleet(in: arguments.operands.first, named: "machines", session)
     let (folder, name) = (new.folder, new.name)
-    let flake = OwnFlake(path, secrets: session.secrets.path, out: session.out)
+    let flake = OwnFlake(
+      directory: path, secretsDirectory: session.secrets.path, outputDirectory: session.out)
     let words =
       ["imagegen", "init"] + arguments.operands + arguments.words(of: "flake", "profiles", "out", "secrets")
-    let found = await flake.configurations(again: words.map(shellWord).joined(separator: " "))
+    let found = await flake.listConfigurations(retryCommand: words.map(shellWord).joined(separator: " "))
     guard let configurations = found.value else {
       try session.show(found.report, sources: SourceRegistry())
       return HostProgram.find("nix") == nil ? .environment : .findings
     }
-    let (logins, omissions) = await flake.statedLogins(of: configurations)
+    let (logins, omissions) = await flake.readDeclaredLogins(of: configurations)
     omissions.forEach(session.tell)
     let starter: OwnFlakeStarter = OwnFlakeStarter(configurations: configurations, logins: logins)
-    let files = starter.files(fleet: name, flake: flake.path(from: folder))
+    let files = starter.files(fleet: name, flake: flake.relativePath(from: folder))
     try new.write(files, directories: ["services"])
     tell(files, of: new, session)
     for other in starter.leftOut {

@@ -18,12 +18,12 @@ enum LogsCommand {
     let collected = Mutex<[JSONValue]>([])
     let report = try await session.withChosenNodes(of: options.selection, words: options.words) { nodes in
       let width = nodes.map(\.label.count).max() ?? 0
-      let journal = try FleetJournal(of: nodes, choice) { entries throws in
+      let journal = try FleetJournal(of: nodes, options: choice) { entries throws in
         if isDocument {
-          collected.withLock { $0 += entries.map(\.value) }
+          collected.withLock { $0 += entries.map(\.json) }
         } else {
           try Console.print(
-            entries.flatMap { isText ? Array($0.text(width: width).utf8) : $0.value.compact + [10] })
+            entries.flatMap { isText ? Array($0.text(nameWidth: width).utf8) : $0.json.compact + [10] })
         }
       }
       return try await journal.read { report in

@@ -7,7 +7,7 @@ internal import Profiles
 
 /// The arguments of `logs`.
 struct LogsOptions {
-  private(set) var choice = FleetJournal.Choice()
+  private(set) var choice = FleetJournal.Options()
   let selection: FleetSelection
   /// What to type for the same again.
   let words: [String]
@@ -17,8 +17,8 @@ struct LogsOptions {
     choice.follows = arguments.flag("follow")
     choice.showsSecrets = arguments.flag("show-secrets")
     choice.since = try arguments.value("since").map(Self.time)
-    choice.lines = try Self.lines(arguments.value("lines") ?? (choice.since == nil ? "100" : "all"))
-    (choice.subject, selection) = try Self.operands(session)
+    choice.lineLimit = try Self.lines(arguments.value("lines") ?? (choice.since == nil ? "100" : "all"))
+    (choice.serviceOrUnit, selection) = try Self.operands(session)
     words =
       arguments.operands + arguments.words(of: "fleet", "since", "lines")
       + ["all", "follow", "show-secrets"].filter(arguments.flag).map { "--" + $0 }

@@ -72,7 +72,7 @@ struct OperatorsCommand {
   private func remove(_ name: Name) throws(CommandFailure) -> ExitStatus {
     let next = """
       \(name) is no longer an operator, but can read the old values in git's history. End their access to the
-      repository, and delete their keys from `access`. Then run `\(fleet.next.rekey)`, commit, and deploy.
+      repository, and delete their keys from `access`. Then run `\(fleet.next.rekeyCommand)`, commit, and deploy.
       """
     return try fleet.finish(next: next) { () throws(SecretError) in try change.remove(operator: name) }
   }

@@ -87,7 +87,7 @@ enum SecretsCommand {
     try fleet.confirm((["starting anew costs:"] + start.costs).joined(separator: "\n  - "), "Start anew?")
     return try fleet.finish(
       next:
-        "run `\(fleet.next.adoptNodes)`, which rescues the secrets that the nodes still have",
+        "run `\(fleet.next.adoptCommand)`, which rescues the secrets that the nodes still have",
       start.run)
   }
 }

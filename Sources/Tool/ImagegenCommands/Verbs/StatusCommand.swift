@@ -20,9 +20,10 @@ enum StatusCommand {
     if let part = selection.parts.first, !report.hasErrors {
       report = try await session.withNodes(of: part, words: operands) { fleet in
         let overview = await FleetOverview(
-          asking: fleet, about: part.isByName ? Set(part.nodes) : nil, now: HostClock.secondsSince1970)
+          querying: fleet, selectedNames: part.isByName ? Set(part.nodes) : nil,
+          now: HostClock.secondsSince1970)
         if session.format == .text { try Console.print(rows: overview.text + TextTable.text(overview.rows)) }
-        members = overview.members
+        members = overview.jsonMembers
         return fleet.addingProfileFindings(to: overview.report, about: part.nodes)
       }
     }

@@ -126,7 +126,7 @@ struct RolloutOptions {
     settings.jobs = jobs
     settings.skippedRules = skippedRules
     settings.allowedFailures = Set(try unitsAllowedToFail.map { try connectedFleet.waivableUnit(named: $0) })
-    settings.reboot = reboot
+    settings.rebootPolicy = reboot
     settings.confirmWithin = confirmationTimeoutInSeconds
     return settings
   }

@@ -6,12 +6,13 @@ internal import Diagnostics
 extension FleetRunner {
   /// Plans the removal or ejection of nodes, has the plan confirmed, and executes it.
   nonisolated(nonsending) func runRemoval(
-    in connectedFleet: ConnectedFleet, makePlan: nonisolated(nonsending) () async throws -> any FinalPlan
+    in connectedFleet: ConnectedFleet,
+    makePlan: nonisolated(nonsending) () async throws -> any DecommissionPlan
   ) async throws -> Report {
     let plan = try await makePlan()
     report.merge(plan.report)
     let summary = PlanSummary(
-      text: plan.text, json: plan.value, isExecutable: !plan.report.hasErrors && !plan.isEmpty)
+      text: plan.text, json: plan.json, isExecutable: !plan.report.hasErrors && !plan.isEmpty)
     // Voters may have failed while the question was open.
     let decision = try await confirm(summary, for: connectedFleet) { try await makePlan().report }
     guard decision.isAccepted else { return decision.errors }
@@ -27,9 +28,9 @@ extension FleetRunner {
   )
     async throws -> Report
   {
-    let plan = try await StoreRecovery(settings, of: connectedFleet)
+    let plan = try await StoreRecovery(options: settings, fleet: connectedFleet)
     let summary = PlanSummary(
-      text: plan.text, json: plan.value, isExecutable: !plan.report.hasErrors && !plan.isEmpty)
+      text: plan.text, json: plan.json, isExecutable: !plan.report.hasErrors && !plan.isEmpty)
     let decision = try await confirm(summary, for: connectedFleet, recheck: { Report() })
     guard decision.isAccepted else { return plan.report }
     let findings = try await plan.execute(

@@ -32,7 +32,7 @@ struct RolloutRunner {
     }
     // All hooks are checked before the first fleet changes.
     for part in selection.parts {
-      if let hook = RolloutHook(part.context) { fleets.report.merge(hook.report) }
+      if let hook = RolloutHook(part.context) { fleets.report.merge(hook.executableFindings) }
     }
     let runner = RolloutRunner(command: command, fleets: fleets)
     for part in selection.parts where !fleets.report.hasErrors {
@@ -109,11 +109,11 @@ struct RolloutRunner {
     let plan = try await deployer.plan(
       settings, isOffline: command.planning.isOffline, progress: session.progressLog)
     let offer = await HostKeyPinning(fleet: deployer.fleet).fetchOffer(for: plan)
-    guard consent.isInteractive, let pins = offer?.pins, let listing = offer?.listing else {
-      return (plan, offer?.text)
+    guard consent.isInteractive, let pins = offer?.pins, let listing = offer?.promptText else {
+      return (plan, offer?.instructions)
     }
     Console.say(listing + "\n")
-    guard Console.agrees("Pin them?") else { return (plan, offer?.text) }
+    guard Console.agrees("Pin them?") else { return (plan, offer?.instructions) }
     for pin in pins {
       try await HostKeyPin(node: pin.node, fingerprint: pin.fingerprint).store(in: deployer.fleet)
     }
