@@ -17,30 +17,9 @@ public struct HostKeyPinning: Sendable {
   /// none.
   public func fetchOffer(for plan: DeploymentPlan) async -> PinOffer? {
     let unpinnedNodes = fleet.nodes.filter { plan.snapshot?.answers[$0.name] == .failure(.noHostKey) }
-    let found = await unpinnedNodes.mapConcurrently { try? await fleet.shell.offeredKey(of: $0.host) }
-    let offers = found.compactMapValues { $0 }.sorted { $0.key < $1.key }
-    guard !offers.isEmpty else { return nil }
-    let trusted = offers.filter(\.value.isTrusted).map(\.key)
-    let contradicted = offers.filter(\.value.isContradicted).map(\.key)
-    var lines = ["", "These host keys are not pinned."]
-    if !trusted.isEmpty {
-      lines.append("Your own known_hosts already has the same key for \(trusted.listed).")
-    }
-    if !contradicted.isEmpty {
-      lines.append("Warning: your own known_hosts has a different key for \(contradicted.listed).")
-    }
-    let areAllTrusted = trusted.count == offers.count
-    let comparison = "Compare \(trusted.isEmpty ? "them" : "the others") with the machines' consoles"
-    let listing =
-      lines + offers.map { "  \($0.key)  \($0.value.shown.fingerprint)" }
-      + (areAllTrusted ? [] : ["\(comparison)."])
-    lines.append(areAllTrusted ? "To pin them, run:" : "\(comparison), then run:")
-    let pins = offers.map { "\($0.key)=\($0.value.shown.fingerprint)" }
-    lines.append(([fleet.suggestions.retry] + pins).joined(separator: " \\\n  --pin "))
-    return PinOffer(
-      pins: offers.map { ($0.key.description, $0.value.shown.fingerprint) },
-      instructions: lines.joined(separator: "\n"),
-      promptText: contradicted.isEmpty ? listing.dropFirst().joined(separator: "\n") : nil)
+    let answers = await unpinnedNodes.mapConcurrently { try? await fleet.shell.offeredKey(of: $0.host) }
+    let keys = answers.compactMapValues { $0 }
+    return keys.isEmpty ? nil : PinOffer(keys: keys, retryCommand: fleet.suggestions.retry)
   }
 
   /// Pins the host key of a node. Throws unless the key has this fingerprint.

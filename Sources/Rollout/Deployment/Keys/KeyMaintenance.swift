@@ -78,7 +78,7 @@ struct KeyMaintenance: Sendable {
     context.log("gets the new host key", on: node)
     let outcome = try await context.shell.replaceHostKey(with: key, on: node.host)
     let fingerprint = plan.keyHandover.hostKeys[node.name]
-    let help: String =
+    let help =
       "install the output of `\(imagegen: .secretsShow, "\(fleet.name)/\(SecretFile.hostKey(of: node.name))")` as its host key "
       + "yourself, and run `\(context.suggestions.command(.deploy, "--pin", "\(node.name)=\(fingerprint ?? "")"))`"
     guard outcome.isDone else {

@@ -9,7 +9,7 @@ struct NodeActivation: NodeOperation {
 
   /// Waits for the end of the switch. Returns its state and the seconds that it spent waiting for services to start, or
   /// `nil` if the node stays silent or the switch never ends.
-  func awaitEnd() async -> (state: SwitchState, startupSeconds: Int)? {
+  func awaitSwitchEnd() async -> (state: SwitchState, startupSeconds: Int)? {
     // A switch that fails activates the previous release as well.
     let deadline = Deadline(seconds: 2 * node.activationSeconds)
     // The countdown starts only when the installer has stopped the services, and waited for them.
@@ -36,7 +36,7 @@ struct NodeActivation: NodeOperation {
       let stage = pendingTasks.prefix { $0.awaitedUnits == units }
       pendingTasks.removeFirst(stage.count)
       guard await waitUntilReady(units) else {
-        return ReleaseFailure("\(units.abridged()) did not become ready")
+        return ReleaseFailure(reason: "\(units.abridged()) did not become ready")
       }
       if let failure = await runTasks(stage) { return failure }
       if let failure = await continueSwitch(limitedTo: pendingTasks.first?.awaitedUnits ?? []) {
@@ -62,7 +62,7 @@ struct NodeActivation: NodeOperation {
         planned, release: planned.usesStagedRelease ? step.targetDigest : nil)
       guard let error = report.errors.diagnostics.first else { continue }
       if planned.restore != nil { progress.log(error.message) }
-      return ReleaseFailure("task \(planned.task.name) has failed")
+      return ReleaseFailure(reason: "task \(planned.task.name) has failed")
     }
     return nil
   }
@@ -70,11 +70,12 @@ struct NodeActivation: NodeOperation {
   /// Has the installer start these units, or all remaining ones if there are none. Returns `nil` if that succeeds.
   private func continueSwitch(limitedTo units: [String]) async -> ReleaseFailure? {
     let command = NodeCommand.begin(installer: ["recover"] + units.flatMap { ["--only", $0] })
-    guard (try? await shell.run(command, on: node.host))?.isDone == true, let state = await awaitEnd()?.state
+    guard (try? await shell.run(command, on: node.host))?.isDone == true,
+      let state = await awaitSwitchEnd()?.state
     else {
-      return ReleaseFailure("its other services could not be started")
+      return ReleaseFailure(reason: "its other services could not be started")
     }
     guard let outcome = state.outcome, !outcome.isSwitched else { return nil }
-    return ReleaseFailure(outcome, failedSwitch: state)
+    return ReleaseFailure(outcome: outcome, failedSwitch: state)
   }
 }

@@ -11,6 +11,7 @@ struct NodePreparation: NodeOperation {
   let update: NodeUpdate
 
   private static let stagingRetries: Int = 2
+  private static let validationLineLimit: Int = 3
 
   /// Copies the release to the node, installs its packages, and validates it.
   func stageRelease() async throws(ConnectionFailure) -> Report {
@@ -29,7 +30,7 @@ struct NodePreparation: NodeOperation {
   }
 
   /// Runs trial instances one after the other, and returns the errors of the first that fails.
-  func runTrials(_ trials: [TrialInstance]) async throws(ConnectionFailure) -> Report {
+  func testTrialInstances(_ trials: [TrialInstance]) async throws(ConnectionFailure) -> Report {
     for trial in trials {
       let leaseReport = try await context.renewLease(on: node)
       if leaseReport.hasErrors { return leaseReport }
@@ -95,7 +96,8 @@ struct NodePreparation: NodeOperation {
       help += "; --skip does not waive this for a service that runs"
     }
     let output = result.errors + [UInt8.newline] + result.output
-    let lines = output.split(separator: .newline).prefix(3).map { String(decoding: $0, as: UTF8.self) }
+    let lines = output.split(separator: .newline).prefix(Self.validationLineLimit)
+      .map { String(decoding: $0, as: UTF8.self) }
     let reason = lines.isEmpty ? "exit status \(result.status)" : lines.joined(separator: "; ")
     return node.finding(
       StackRules.invalid,

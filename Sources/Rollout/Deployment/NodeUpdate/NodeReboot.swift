@@ -26,7 +26,7 @@ struct NodeReboot: NodeOperation {
       guard let state = try? await shell.switchState(on: node.host), let outcome = state.outcome,
         !outcome.isDone
       else { throw .failed("it has not rebooted") }
-      throw .releaseFailed(ReleaseFailure(outcome, failedSwitch: state))
+      throw .releaseFailed(ReleaseFailure(outcome: outcome, failedSwitch: state))
     }
     // The reboot has ended the lease.
     if let report = try? await context.renewLease(on: node), report.hasErrors {
@@ -95,6 +95,7 @@ struct NodeReboot: NodeOperation {
     }
   }
 
+  /// Returns the error for a node that does not answer after its reboot.
   private func lostNodeError(help: String) -> Report {
     node.finding(RolloutRules.lost, message: "has not returned from its reboot", help: help)
   }

@@ -11,6 +11,7 @@ internal import Synchronization
 struct NodeSwitch: NodeOperation {
   let update: NodeUpdate
 
+  /// The seconds in which the release must be confirmed.
   private var window: Int { update.confirmationWindow }
 
   /// Starts the switch and follows it to its confirmation. If the release fails, the node is rolled back.
@@ -83,11 +84,11 @@ struct NodeSwitch: NodeOperation {
       try await NodeReboot(update: update).awaitTrialBoot(after: previousBootID)
       return 0
     }
-    guard let (state, startupSeconds) = await NodeActivation(update: update).awaitEnd() else {
+    guard let (state, startupSeconds) = await NodeActivation(update: update).awaitSwitchEnd() else {
       throw .nodeUnavailable(SwitchRecovery(update: update).lostNodeError)
     }
     if let outcome = state.outcome, !outcome.isSwitched {
-      throw .releaseFailed(ReleaseFailure(outcome, failedSwitch: state))
+      throw .releaseFailed(ReleaseFailure(outcome: outcome, failedSwitch: state))
     }
     // The unit of the switch has not outlived a reboot, or emergency mode.
     if state.outcome == nil, step.changesSystem { throw .failed("its switch was cut off") }
@@ -164,6 +165,6 @@ struct NodeSwitch: NodeOperation {
     guard let outcome else { throw .failed("it could not be reached within \(window) s, as it \(lastError)") }
     if outcome.isDone { return }
     if outcome.hasOtherRelease { throw .failed("it was not ready and reached within \(window) s") }
-    throw .releaseFailed(ReleaseFailure(outcome))
+    throw .releaseFailed(ReleaseFailure(outcome: outcome))
   }
 }

@@ -18,6 +18,7 @@ final class NodeUpdate: Sendable {
   /// The seconds reserved for each of the last two things in the countdown: staying ready, and the confirmation.
   static let marginSeconds: Int = 5
   private static let maxConfirmationWindow: Int = 86_400
+  private static let rollbackMarginSeconds: Int = 60
 
   init(step: DeploymentStep, wave: RolloutPlan.Wave, plan: DeploymentPlan, context: ExecutionContext) {
     self.step = step
@@ -28,11 +29,13 @@ final class NodeUpdate: Sendable {
     let hasGrowingGroup = step.node.groups.contains { group in
       (plan.ordering.sizes[group.name.value] ?? .max) < group.voters.count
     }
+    let unitOrder = plan.moves.unitOrder(on: step.node.name)
     let request = UpdateRequest(
-      step: step, secrets: secretDelivery.archive,
-      isWithoutMajority: wave.kind == .repair || !wave.interrupts.isEmpty || hasGrowingGroup,
+      step: step, secretsArchive: secretDelivery.archive,
+      allowsMajorityLoss: wave.kind == .repair || !wave.interrupts.isEmpty || hasGrowingGroup,
       context: context,
-      firstUnits: switchTasks.first?.awaitedUnits ?? [], moving: plan.moves.unitOrder(on: step.node.name))
+      firstStageUnits: switchTasks.first?.awaitedUnits ?? [], unitsToStartFirst: unitOrder.starting,
+      unitsToReloadFirst: unitOrder.reloading)
     updater = step.node.driver.makeUpdater(for: request)
   }
 
@@ -41,7 +44,7 @@ final class NodeUpdate: Sendable {
 
   /// The seconds in which the release must be confirmed. A long steady time does not shorten the time to become ready.
   var confirmationWindow: Int {
-    let taskSeconds = switchTasks.reduce(0) { $0 + $1.task.declaration.timeout.milliseconds / 1000 }
+    let taskSeconds = switchTasks.map { $0.task.declaration.timeout.milliseconds / 1000 }.reduce(0, +)
     let startSeconds = context.options.confirmationTimeout(for: step.node) * (switchTasks.isEmpty ? 1 : 2)
     return min(
       startSeconds + taskSeconds + max(0, steadySeconds - Self.marginSeconds), Self.maxConfirmationWindow)
@@ -49,6 +52,7 @@ final class NodeUpdate: Sendable {
 
   /// The seconds after which an unconfirmed node has rolled back. A whole system may need a reboot for that.
   var rollbackTimeout: Int {
-    confirmationWindow + 60 + step.node.stopSeconds + (step.node.system.isWholeSystem ? Self.bootTimeout : 0)
+    let bootSeconds = step.node.system.isWholeSystem ? Self.bootTimeout : 0
+    return confirmationWindow + Self.rollbackMarginSeconds + step.node.stopSeconds + bootSeconds
   }
 }

@@ -8,11 +8,11 @@ struct ReleaseFailure: Sendable {
   /// The state of the switch, if that is what failed. The node has then rolled back already.
   private(set) var failedSwitch: SwitchState?
 
-  init(_ reason: String) {
+  init(reason: String) {
     self.reason = reason
   }
 
-  init(_ outcome: NodeShell.Outcome, failedSwitch: SwitchState? = nil) {
+  init(outcome: NodeShell.Outcome, failedSwitch: SwitchState? = nil) {
     reason = outcome.message
     self.outcome = outcome
     self.failedSwitch = failedSwitch

@@ -4,11 +4,11 @@ internal import FleetModel
 internal import Hardening
 internal import SystemdUnits
 
-/// The sandbox of a service, as its unit has it.
+/// The sandbox directives in a service's unit.
 struct ServiceSandbox {
   let service: Name
   let directives: [UnitFile.Directive]
-  /// Whether a container takes the place of directives.
+  /// Whether a container isolates the service instead of directives.
   let isContainer: Bool
 
   init(service: Name, directives: [UnitFile.Directive], isContainer: Bool = false) {
@@ -17,6 +17,7 @@ struct ServiceSandbox {
     self.isContainer = isContainer
   }
 
+  /// Creates the sandbox that imagegen generates for a service.
   init(service: Service, compatibility: Compatibility) {
     let directives = Hardening.directives(
       for: service.sandbox, identity: service.identity, ports: service.ports, compatibility: compatibility)

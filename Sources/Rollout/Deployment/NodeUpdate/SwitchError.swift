@@ -9,5 +9,5 @@ enum SwitchError: Error {
   case nodeUnavailable(Report)
 
   /// Returns the error for a release that has failed for this reason.
-  static func failed(_ reason: String) -> SwitchError { .releaseFailed(ReleaseFailure(reason)) }
+  static func failed(_ reason: String) -> SwitchError { .releaseFailed(ReleaseFailure(reason: reason)) }
 }

@@ -17,6 +17,9 @@ struct SwitchRecovery: NodeOperation {
     var sandboxSuspect: SandboxSuspect?
   }
 
+  private static let switchOutputLineLimit: Int = 10
+
+  /// The error for a node that does not answer after its switch.
   var lostNodeError: Report {
     node.finding(
       RolloutRules.lost, message: "does not answer after the switch",
@@ -61,7 +64,7 @@ struct SwitchRecovery: NodeOperation {
       if state.failedAt == nil, let message = status?.lastRun?.message { reason = message }
       if units.isEmpty, let unit = status?.lastRun?.unit { units = [unit] }
       if units.isEmpty {
-        for line in state.lines.suffix(10) { log("| \(line)") }
+        for line in state.lines.suffix(Self.switchOutputLineLimit) { log("| \(line)") }
       }
     }
     units += (status?.broken ?? []).filter { !units.contains($0) }
@@ -115,8 +118,8 @@ struct SwitchRecovery: NodeOperation {
   /// Returns the help for a failed release: the likeliest fix, followed by the alternatives.
   private func help(for diagnosis: Diagnosis, outcome: NodeShell.Outcome?) -> String {
     // The next attempt is another release, which should get its trial instance.
-    let retry =
-      "then run `\(suggestions.removingOption("skip", values: [DeploymentOptions.trialInstanceRule]).retryAfterEdit)`"
+    let nextAttempt = suggestions.removingOption("skip", values: [DeploymentOptions.trialInstanceRule])
+    let retry = "then run `\(nextAttempt.retryAfterEdit)`"
     var help =
       diagnosis.sandboxSuspect.map { "\($0.cause); \($0.remedy), \(retry)" }
       ?? outcome?.refusals.first?.help(using: suggestions)

@@ -4,8 +4,10 @@ internal import Diagnostics
 internal import FleetModel
 internal import NodeConnections
 
-/// The tasks around the step of one node. Those after it undo what those before it have done, such as draining the node, so
-/// they run however the step ends, and the node remembers them until they have succeeded.
+/// Runs the tasks before and after the step of one node.
+///
+/// After-update tasks undo the work of before-update tasks, such as draining the node. They therefore run
+/// however the step ends, and stay marked as pending on the node until they have succeeded.
 struct UpdateTasks: Sendable {
   let step: DeploymentStep
   let plan: DeploymentPlan
@@ -13,18 +15,22 @@ struct UpdateTasks: Sendable {
 
   private var node: FleetNode { step.node }
 
+  /// Marks the after-update tasks as pending, then runs the before-update tasks up to the first that fails.
   func runBeforeUpdate() async -> Report {
-    var report: Report = node.tasksAfterUpdate.isEmpty ? Report() : await remember(true)
+    var report = node.tasksAfterUpdate.isEmpty ? Report() : await markAfterUpdateTasks(asPending: true)
     for task in plan.tasks(before: step) where !report.hasErrors {
       report.merge(await context.runTask(task, on: node))
     }
     return report
   }
 
-  /// - Parameter hasFailed: The node may be lost, or run a release without some of the profile's services.
+  /// Runs the after-update tasks of the services that the node has, and marks them as done if all succeed.
+  ///
+  /// - Parameter hasFailed: Whether the wave has failed. The node may then be unreachable, or run a release
+  ///   without some of the profile's services.
   func runAfterUpdate(hasFailed: Bool) async -> Report {
     guard !node.tasksAfterUpdate.isEmpty else { return Report() }
-    var services: [FleetNode.Service] = node.services
+    var services = node.services
     if hasFailed || !step.sendsSecrets {
       let answer: NodeAnswer
       do throws(ConnectionFailure) {
@@ -34,20 +40,25 @@ struct UpdateTasks: Sendable {
         return hasFailed ? Report() : node.finding(for: error, suggestions: context.suggestions)
       }
       guard let status = answer.status, status.release != nil else { return Report() }
-      let known: [String] = status.services.map(\.unit) + status.idle
-      services.removeAll { !known.isEmpty && !$0.units.isEmpty && !$0.units.contains(where: known.contains) }
+      let installedUnits = status.services.map(\.unit) + status.idle
+      if !installedUnits.isEmpty {
+        services.removeAll { service in
+          !service.units.isEmpty && !service.units.contains(where: installedUnits.contains)
+        }
+      }
     }
     for task in services.flatMap(\.tasks) where task.declaration.trigger == .afterUpdate {
-      let report: Report = await context.runTask(task, on: node)
+      let report = await context.runTask(task, on: node)
       guard !report.hasErrors else { return report }
     }
-    return await remember(false)
+    return await markAfterUpdateTasks(asPending: false)
   }
 
-  private func remember(_ isOwed: Bool) async -> Report {
+  /// Records on the node whether its after-update tasks have yet to run. Only a failed connection is an error.
+  private func markAfterUpdateTasks(asPending isPending: Bool) async -> Report {
     await node.reportingConnectionFailure(suggestions: context.suggestions) {
       () async throws(ConnectionFailure) in
-      let outcome: NodeShell.Outcome = try await context.shell.owe(tasks: isOwed, on: node.host)
+      let outcome = try await context.shell.owe(tasks: isPending, on: node.host)
       // A full disk may be why the node has to change.
       if !outcome.isDone {
         context.log("cannot remember its tasks after the update: \(outcome.message)", on: node)

@@ -61,7 +61,8 @@ struct ActiveRollout: Sendable {
     return await forEachUpdate(of: nodes) { await NodeHealth(update: $0).recheck() }
   }
 
-  /// Runs work that Ctrl-C may end at once by cutting the connections. The work must change nothing that runs.
+  /// Runs work that Ctrl-C may end at once by cutting the connections, which a node survives at any moment.
+  /// The work must not change a running service.
   ///
   /// - Parameter nextNode: The node that the error names after an interruption.
   func runInterruptibly(before nextNode: FleetNode?, _ work: () async -> Report) async -> Report {

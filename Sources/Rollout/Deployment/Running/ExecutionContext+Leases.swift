@@ -3,8 +3,13 @@ internal import Diagnostics
 internal import NodeConnections
 
 extension ExecutionContext {
+  private static let maxLeaseSeconds: Int = 240
+
   /// The lifetime of a lease, which is how long other operators wait for a run that has died.
-  var leaseSeconds: Int { 2 * min(options.confirmWithin ?? 120, 120) }
+  var leaseSeconds: Int {
+    guard let timeout = options.confirmWithin else { return Self.maxLeaseSeconds }
+    return 2 * min(timeout, Self.maxLeaseSeconds / 2)
+  }
 
   /// Takes or renews the lease of a node. Returns an error if another run holds it.
   func renewLease(on node: FleetNode) async throws(ConnectionFailure) -> Report {

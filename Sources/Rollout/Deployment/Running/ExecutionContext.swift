@@ -14,12 +14,13 @@ struct ExecutionContext: Sendable {
   let progress: ProgressLog
   /// The run's identifier in the nodes' history, or `nil` if the run is not recorded.
   var historyRunID: String?
-  /// The node that gets the release while no other one can have it.
+  /// The node that is updated first and alone. If it fails, no other node needs a rollback.
   var firstUpdatedNode: Name?
   let upgrades: UpgradeLog = .init()
 
   /// The number of lines of a program or a journal that are logged.
   private static let quotedLineLimit: Int = 20
+  private static let maxErrorsPerCommand: Int = 5
 
   /// Logs a line about a node, after the node's name.
   func log(_ text: String, on node: FleetNode) { progress.log("\(node.name): \(text)") }
@@ -29,7 +30,7 @@ struct ExecutionContext: Sendable {
   func findings(for outcome: NodeShell.Outcome, on node: FleetNode, message: String) -> Report {
     guard !outcome.isDone else { return Report() }
     guard outcome.isBusy || outcome.refusals.isEmpty else {
-      return outcome.refusals.prefix(5).reduce(into: Report()) { report, error in
+      return outcome.refusals.prefix(Self.maxErrorsPerCommand).reduce(into: Report()) { report, error in
         report.merge(
           node.finding(
             RolloutRules.refused, message: "\(message): \(error.text)", help: error.help(using: suggestions)))
@@ -66,8 +67,8 @@ struct ExecutionContext: Sendable {
         () throws(ConnectionFailure) in
         try await task.run(arguments: arguments, invocation: invocation, on: node.host, shell: shell)
       }
-      let shown = result.status == 0 ? result.output : result.output + [.newline] + result.errors
-      logOutput(shown, of: node)
+      let output = result.status == 0 ? result.output : result.output + [.newline] + result.errors
+      logOutput(output, of: node)
       guard result.status != 0 else { return Report() }
       return node.finding(
         RolloutRules.task, message: "failed in task \(task.name): \(NodeShell.Outcome(result).message)",
@@ -88,11 +89,12 @@ struct ExecutionContext: Sendable {
   {
     log(journal.isEmpty ? "\(unit) has logged nothing" : "journal of \(unit):", on: node)
     let suspect = sandbox.flatMap { SandboxSuspect(sandbox: $0, journal: journal) }
-    let shown = journal.suffix(Self.quotedLineLimit)
-    if let line = suspect?.line, !shown.contains(line) {
-      for line in [line, "…"] { log("| \(line)", on: node) }
+    let lastLines = journal.suffix(Self.quotedLineLimit)
+    if let line = suspect?.line, !lastLines.contains(line) {
+      log("| \(line)", on: node)
+      log("| …", on: node)
     }
-    for line in shown { log("| \(line)", on: node) }
+    for line in lastLines { log("| \(line)", on: node) }
     return suspect
   }
 

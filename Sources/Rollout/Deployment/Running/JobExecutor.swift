@@ -39,6 +39,7 @@ struct JobExecutor {
     )
   }
 
+  /// Runs one phase and collects its findings. Throws if the phase fails.
   private mutating func run(_ phase: Phase) async throws {
     let maintenance = KeyMaintenance(plan: plan, deployer: deployer, progress: progress, findings: findings)
     switch phase {
@@ -56,7 +57,7 @@ struct JobExecutor {
   private mutating func trustNewAuthorities() async throws {
     guard !plan.keyHandover.nodesAwaitingTrust.isEmpty else { return }
     progress.log("the nodes learn to trust the new CA")
-    try await rollOutSecrets(isOnlyTrust: true)
+    try await rollOutSecrets(sendsOnlyTrustFiles: true)
   }
 
   /// Plans the same release again if the earlier phases have given the nodes other keys.
@@ -70,17 +71,17 @@ struct JobExecutor {
   private mutating func dropOldAuthorities() async throws {
     guard plan.keyHandover.leavesPreviousAuthorities else { return }
     progress.log("the nodes drop the old CA")
-    try await rollOutSecrets(isOnlyTrust: false)
+    try await rollOutSecrets(sendsOnlyTrustFiles: false)
   }
 
-  /// Plans and runs an extra rollout that changes only secrets or, with `isOnlyTrust`, only the trusted CAs.
-  private mutating func rollOutSecrets(isOnlyTrust: Bool) async throws {
+  /// Plans and runs an extra rollout that changes only the secrets, or only the files of trusted CAs.
+  private mutating func rollOutSecrets(sendsOnlyTrustFiles: Bool) async throws {
     var options = plan.options
     options.goal = .secrets
     options.isResuming = false
     options.rebootPolicy = .never
     options.secrets = SecretOptions()
-    options.secrets.sendsOnlyTrustFiles = isOnlyTrust
+    options.secrets.sendsOnlyTrustFiles = sendsOnlyTrustFiles
     let secretsPlan = try await deployer.plan(options, isOffline: false, progress: progress)
     try findings.require(secretsPlan.report.errors)
     if !secretsPlan.steps.isEmpty { try await rollOut(secretsPlan) }

@@ -16,11 +16,11 @@ struct Leases: Sendable {
   init(changing: [FleetNode], among candidates: [FleetNode], snapshot: FleetSnapshot, store: SecretFolder)
     throws
   {
-    let names = Set(changing.map(\.name))
+    let changingNames = Set(changing.map(\.name))
     let voters = Set(changing.flatMap(\.groups).flatMap(\.voters).map(\.value))
     nodes = candidates.filter { node in
       guard let answer = snapshot[node.name] else { return false }
-      return names.contains(node.name) || voters.contains(node.name) && answer.isSetUp
+      return changingNames.contains(node.name) || (voters.contains(node.name) && answer.isSetUp)
     }
     self.snapshot = snapshot
     for (name, result) in NodePrerequisites.load(for: nodes, store: store).sorted(by: { $0.key < $1.key }) {
@@ -58,6 +58,7 @@ struct Leases: Sendable {
     return report
   }
 
+  /// Acquires the leases of the nodes concurrently, and returns the errors.
   private func acquireLeases(on nodes: ArraySlice<FleetNode>, context: ExecutionContext) async -> Report {
     await context.runOnEach(Array(nodes)) { node throws(ConnectionFailure) in
       try await context.progress.whileWaiting(on: node.name, for: "its lease") {
@@ -94,6 +95,7 @@ struct Leases: Sendable {
     return node.identityFindings(for: answer)
   }
 
+  /// Renews all leases at intervals until the task is cancelled. Failed renewals are ignored.
   private func renewUntilCancelled(context: ExecutionContext) async {
     while (try? await Task.sleep(for: .seconds(context.leaseSeconds / 4))) != nil {
       _ = await nodes.mapConcurrently { try? await context.renewLease(on: $0) }

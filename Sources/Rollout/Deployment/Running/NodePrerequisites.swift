@@ -19,6 +19,7 @@ struct NodePrerequisites: Sendable {
   /// The version of the installer that comes with the tool.
   static let installerVersion: DottedVersion = .init(ToolVersion.number)
 
+  /// The installer's executable, which is empty for a node that needs none.
   let installer: [UInt8]
   private let installerDigest: String
   private(set) var releaseKeys: [File] = []
@@ -27,24 +28,23 @@ struct NodePrerequisites: Sendable {
 
   /// Reads the prerequisites of each node, or returns the error. The installer of an architecture is read
   /// once.
-  static func load(for nodes: [FleetNode], store: SecretFolder) -> [Name: Result<
-    NodePrerequisites, any Error
-  >] {
-    var byArchitecture: [Architecture?: Result<NodePrerequisites, any Error>] = [:]
+  static func load(for nodes: [FleetNode], store: SecretFolder) -> [Name: Result<Self, any Error>] {
+    var byArchitecture: [Architecture?: Result<Self, any Error>] = [:]
     return nodes.reduce(into: [:]) { prerequisites, node in
       let architecture = node.installerArchitecture
       if byArchitecture[architecture] == nil {
         byArchitecture[architecture] = Result {
-          try NodePrerequisites(store, installerFor: architecture)
+          try NodePrerequisites(store: store, installerArchitecture: architecture)
         }
       }
       prerequisites[node.name] = byArchitecture[architecture]
     }
   }
 
-  private init(_ store: SecretFolder, installerFor architecture: Architecture?) throws {
-    if let architecture {
-      installer = try InstallerFile(for: architecture).require()
+  /// Reads the public release keys from the store, and the installer if an architecture is given.
+  private init(store: SecretFolder, installerArchitecture: Architecture?) throws {
+    if let installerArchitecture {
+      installer = try InstallerFile(for: installerArchitecture).require()
     } else {
       installer = []
     }
@@ -63,12 +63,12 @@ struct NodePrerequisites: Sendable {
   /// A newer installer stays: it reads what earlier versions build, and this one may not read what it has
   /// installed. One that fails where this one does not is always replaced.
   func replacesInstaller(of answer: NodeAnswer) -> Bool {
-    answer.isBorrowed
-      || answer.installer != installerDigest
-        && answer.installerVersion.map { $0 <= Self.installerVersion } ?? true
+    if answer.isBorrowed { return true }
+    let hasNewerInstaller = answer.installerVersion.map { $0 > Self.installerVersion } ?? false
+    return answer.installer != installerDigest && !hasNewerInstaller
   }
 
-  /// Copies the installer and the files that the node lacks to it.
+  /// Copies the installer and the initial files to the node, as far as it needs them.
   func install(on node: FleetNode, answer: NodeAnswer, context: ExecutionContext)
     async throws(ConnectionFailure) -> Report
   {
@@ -82,8 +82,8 @@ struct NodePrerequisites: Sendable {
         outcome = NodeShell.Outcome()
       }
     }
-    for file in node.driver.initialFiles(for: node, answer: answer, prerequisites: self) where outcome.isDone
-    {
+    let files = node.driver.initialFiles(for: node, answer: answer, prerequisites: self)
+    for file in files where outcome.isDone {
       outcome = try await context.shell.add(file.bytes, as: file.path, on: node.host)
     }
     return context.findings(for: outcome, on: node, message: "cannot be prepared")

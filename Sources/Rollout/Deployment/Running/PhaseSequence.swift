@@ -3,9 +3,11 @@
 /// The lists are nested: the job's `rollOut` runs `rollout`, whose `updateWaves` runs `wave` for each wave of nodes.
 /// To add a phase, add a case to its executor's `Phase`, and list it here.
 struct PhaseSequence {
+  /// The outermost phases: the rollout, and the changes of keys and secrets around it.
   let job: [JobExecutor.Phase]
   /// The phases under the nodes' leases. History is written and the leases are released even if one fails.
   let rollout: [RolloutExecutor.Phase]
+  /// The phases that update one wave of nodes.
   let wave: [WaveExecutor.Phase]
   /// The phases that end every wave, even one that has failed.
   let waveCleanup: [WaveExecutor.Phase] = [.runAfterUpdateTasks, .finishBackgroundStaging]

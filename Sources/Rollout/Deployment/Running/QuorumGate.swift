@@ -37,12 +37,13 @@ struct QuorumGate {
     }
     guard !HostInterruption.isWanted else { return rollout.interruptionError(before: firstNode) }
     guard let shortfall else { return Report() }
-    let down = shortfall.down.listed
+    let unreadyVoters = shortfall.down.listed
     return (plan.steps[shortfall.node]?.node ?? firstNode).finding(
       RolloutRules.majority,
       message: "cannot be spared by group \(shortfall.group) now"
-        + (down.isEmpty ? "" : "; not ready: \(down)"),
-      help: (down.isEmpty ? "" : "repair \(down), then ") + "run `\(rollout.resumeCommand)`")
+        + (unreadyVoters.isEmpty ? "" : "; not ready: \(unreadyVoters)"),
+      help: (unreadyVoters.isEmpty ? "" : "repair \(unreadyVoters), then ") + "run `\(rollout.resumeCommand)`"
+    )
   }
 
   /// Queries the voters, and returns a group that would lose its majority without the nodes, if there is one.

@@ -38,6 +38,7 @@ struct RolloutExecutor {
     return findings.report
   }
 
+  /// Runs one phase and collects its findings. Throws if the phase fails.
   private mutating func run(_ phase: Phase) async throws(PhaseFailure) {
     switch phase {
     case .stageNodes: try findings.require(await RolloutStaging(rollout: rollout).stageBeforeFirstWave())

@@ -54,7 +54,7 @@ struct RolloutStaging: Sendable {
     }
     guard !hasPreconditions, !plan.tasks.contains(where: \.usesStagedRelease) else { return [] }
     return Set(plan.schedule.waves.dropFirst().flatMap(\.nodes)).filter { name in
-      let size = rollout.updates[name]?.updater.stagedBytes ?? 0
+      let size = rollout.updates[name]?.updater.bytesToStage ?? 0
       return plan.steps[name]?.bundlePreview?.plan != nil && size > Self.largeCopyBytes
     }
   }

@@ -36,7 +36,7 @@ struct WaveExecutor {
   /// The tasks of the nodes whose before-update tasks have begun, and which therefore owe the after-update tasks.
   private var startedTasks: [UpdateTasks] = []
 
-  /// The limit is high because nodes of one wave may wait for each other, so none should wait for its turn.
+  /// The number of nodes that switch at once. It is high because nodes of one wave may wait for each other.
   private static let maxConcurrentSwitches: Int = 256
 
   private var plan: DeploymentPlan { rollout.plan }
@@ -65,14 +65,15 @@ struct WaveExecutor {
     return findings.report
   }
 
+  /// Runs one phase and collects its findings. Throws if the phase fails.
   private mutating func run(_ phase: Phase) async throws(PhaseFailure) {
     switch phase {
     case .runDueTasks: try findings.require(await rollout.runTasks(dueTasks))
-    case .announce: announce()
+    case .announce: announceWave()
     case .startBackgroundStaging: startBackgroundStaging()
     case .testTrialInstances: try await testTrialInstances()
     case .runBeforeUpdateTasks: try await runBeforeUpdateTasks()
-    case .recheckHealth: try await requireOrReportQuorum(rollout.recheckHealth(of: finishedWaves))
+    case .recheckHealth: try await requireCheckingQuorumOnFailure(rollout.recheckHealth(of: finishedWaves))
     case .upgradePackages: try await upgradePackages()
     case .awaitQuorum: try findings.require(await QuorumGate(rollout: rollout, nodes: nodes).wait())
     case .handOverLeadership: try await handOverLeadership()
@@ -84,7 +85,7 @@ struct WaveExecutor {
   }
 
   /// Logs which wave begins, unless it is the only one.
-  private func announce() {
+  private func announceWave() {
     if waves.count > 1 { context.progress.log("step \(index + 1) of \(waves.count): \(wave.nodes.abridged)") }
   }
 
@@ -105,7 +106,7 @@ struct WaveExecutor {
     guard !nodes.isEmpty, !HostInterruption.isWanted else { return }
     let report = await rollout.runInterruptibly(before: nodes.first) {
       await rollout.forEachUpdate(of: nodes) { update throws(ConnectionFailure) in
-        try await NodePreparation(update: update).runTrials(trials[update.step.node.name] ?? [])
+        try await NodePreparation(update: update).testTrialInstances(trials[update.step.node.name] ?? [])
       }
     }
     try findings.require(report)
@@ -126,12 +127,12 @@ struct WaveExecutor {
     let report = await rollout.forEachUpdate(of: nodes) { update throws(ConnectionFailure) in
       try await NodePreparation(update: update).upgradePackages()
     }
-    try await requireOrReportQuorum(report)
+    try await requireCheckingQuorumOnFailure(report)
   }
 
   /// Collects the findings, and throws if any is an error. Before it throws, it queries the voters once, so that the
   /// operator also learns if the error has left a group without a spare voter.
-  private func requireOrReportQuorum(_ report: Report) async throws(PhaseFailure) {
+  private func requireCheckingQuorumOnFailure(_ report: Report) async throws(PhaseFailure) {
     var report = report
     if report.hasErrors { report.merge(await QuorumGate(rollout: rollout, nodes: nodes).checkOnce()) }
     try findings.require(report)

@@ -12,12 +12,16 @@ struct BundleDriver: ReleaseDriver {
     -> [NodePrerequisites.File]
   {
     // The pinned host key says which node a bare machine is, whatever its provider has named it.
-    let name = NodePrerequisites.File(path: "/etc/imagegen/node", bytes: Array((node.identity + "\n").utf8))
-    return (answer.status?.release == nil ? [name] : []) + (answer.hasKeys ? [] : prerequisites.releaseKeys)
+    let nameFile = NodePrerequisites.File(
+      path: "/etc/imagegen/node", bytes: Array((node.identity + "\n").utf8))
+    return (answer.status?.release == nil ? [nameFile] : [])
+      + (answer.hasKeys ? [] : prerequisites.releaseKeys)
   }
 
+  /// Returns `nil`, because Nix does not build bundles.
   func evaluateRelease(of node: Name, in flake: FleetFlake) -> BuiltRelease? { nil }
 
+  /// Reports an error if the output directory has no bundle for the node.
   func checkBuiltRelease(of node: FleetNode, suggestions: CommandSuggestions) -> Report {
     guard node.release == nil else { return Report() }
     return node.finding(
@@ -25,11 +29,10 @@ struct BundleDriver: ReleaseDriver {
       help: "run `\(suggestions.command(.build))`")
   }
 
+  /// Asks the installer for the releases that the node can roll back to. Returns `nil` if that fails.
   func fetchKeptReleases(
     on node: FleetNode, answer: NodeAnswer, prerequisites: NodePrerequisites?, shell: NodeShell
-  )
-    async -> [RollbackTarget]?
-  {
+  ) async -> [RollbackTarget]? {
     let installer = prerequisites.flatMap { $0.replacesInstaller(of: answer) ? $0.installer : nil }
     return try? await shell.keptBundles(asking: installer ?? [], on: node.host)
   }
@@ -38,24 +41,23 @@ struct BundleDriver: ReleaseDriver {
   /// older, and would refuse what is new in a manifest.
   func fetchPreview(
     of step: DeploymentStep, options: DeploymentOptions, prerequisites: NodePrerequisites?, shell: NodeShell
-  )
-    async -> NodePreview?
-  {
+  ) async -> NodePreview? {
     guard let answer = step.answer, answer.status?.isInterrupted != true, step.node.release?.isSigned == true,
-      let head = try? step.node.release?.readBundleHeader()
+      let header = try? step.node.release?.readBundleHeader()
     else { return nil }
-    var question = NodePreview.Question(head: head, options: options.installerArguments(for: step))
+    var query = NodePreview.Question(head: header, options: options.installerArguments(for: step))
     if let prerequisites {
-      if prerequisites.replacesInstaller(of: answer) { question.installer = prerequisites.installer }
+      if prerequisites.replacesInstaller(of: answer) { query.installer = prerequisites.installer }
       if !answer.hasKeys || !answer.trust.trusted.isDisjoint(with: prerequisites.previousKeyIDs) {
-        question.keys = prerequisites.releaseKeys.map(\.bytes)
+        query.keys = prerequisites.releaseKeys.map(\.bytes)
       }
-    } else if answer.installerVersion.map({ $0 < NodePrerequisites.installerVersion }) ?? true
-      || !answer.hasKeys
-    {
-      return nil
+    } else {
+      // The node must manage with its own installer and keys.
+      guard let version = answer.installerVersion, version >= NodePrerequisites.installerVersion,
+        answer.hasKeys
+      else { return nil }
     }
-    return try? await shell.preview(question, on: step.node.host)
+    return try? await shell.preview(query, on: step.node.host)
   }
 
   func makeUpdater(for request: UpdateRequest) -> any NodeUpdater {

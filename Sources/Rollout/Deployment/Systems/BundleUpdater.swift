@@ -3,92 +3,120 @@ internal import Bundles
 internal import FleetModel
 internal import NodeConnections
 
-/// Has `imagegen-install` carry out a step.
+/// Executes a step through `imagegen-install` on the node.
 struct BundleUpdater: NodeUpdater {
   private let request: UpdateRequest
-  /// What the node lacks of its release.
-  private let part: PartialBundle?
+  /// The part of the release that the node lacks, or `nil` if it needs the full bundle.
+  private let partialBundle: PartialBundle?
+
+  private static let skipQuorumArguments: [String] = ["--skip", NodeRule.quorum.rawValue]
 
   init(request: UpdateRequest) {
     self.request = request
-    part = PartialBundle(of: request.step.node.release, for: request.step.bundlePreview?.plan)
+    partialBundle = PartialBundle(of: request.step.node.release, for: request.step.bundlePreview?.plan)
   }
 
   private var step: DeploymentStep { request.step }
   private var shell: NodeShell { request.context.shell }
   private var host: RemoteHost { step.node.host }
-  private var run: [String] { ["--run", request.context.runName.text] }
-  private var options: [String] { run + request.context.options.installerArguments(for: step) }
-  private static let anyQuorum = ["--skip", NodeRule.quorum.rawValue]
+  private var runNameArguments: [String] { ["--run", request.context.runName.text] }
 
-  private var whole: BundleCopy? { step.action == .install ? step.node.release?.fullCopy : nil }
+  /// The installer arguments that name the run and pass on the operator's options.
+  private var commonArguments: [String] {
+    runNameArguments + request.context.options.installerArguments(for: step)
+  }
 
-  var stagedBytes: Int { part?.estimate ?? whole?.size ?? 0 }
+  /// The full bundle, or `nil` if the step installs none.
+  private var fullCopy: BundleCopy? { step.action == .install ? step.node.release?.fullCopy : nil }
 
+  /// The installer arguments that name the units whose first failure ends the switch.
+  ///
+  /// A service that is not running is left out. It has no requests to lose, and may have to wait for others
+  /// that start with it.
+  private var failFastArguments: [String] {
+    let services = step.node.services.filter { $0.profile.start.failsFast && step.runs($0) }
+    return services.flatMap(\.units).flatMap { ["--fail-fast", $0] }
+  }
+
+  var bytesToStage: Int { partialBundle?.estimatedSize ?? fullCopy?.size ?? 0 }
+  var confirmCommand: NodeCommand { .installer(["confirm", step.targetDigest] + runNameArguments) }
+
+  /// Uploads the part of the bundle that the node lacks, or the full bundle if that part is not enough.
   func stage() async throws(ConnectionFailure) -> Outcome {
-    guard let whole else { return Outcome() }
-    if let part = try await part?.copy(for: host, shell: shell) {
-      let outcome = try await stage(part)
-      // A file of the node may have changed since the plan.
+    guard let fullCopy else { return Outcome() }
+    if let partialCopy = try await partialBundle?.makeCopy(for: host, shell: shell) {
+      let outcome = try await upload(partialCopy)
+      // A file on the node may have changed since the plan.
       guard outcome.lacksContent else { return outcome }
     }
-    return try await stage(whole)
+    return try await upload(fullCopy)
   }
 
-  private func stage(_ copy: BundleCopy) async throws(ConnectionFailure) -> Outcome {
-    // Who is up matters at the switch, after the repairs.
-    try await shell.stage(copy, secrets: request.secrets, options: options + Self.anyQuorum, on: host)
-  }
-
+  /// Returns the installer command that starts the step's action. For an upgrade, it first asks the node
+  /// which units are outdated.
   func makeSwitchCommand(confirmWithin seconds: Int) async throws(ConnectionFailure) -> NodeCommand {
-    var options =
-      options + ["--confirm-within", "\(seconds)"] + (request.isWithoutMajority ? Self.anyQuorum : [])
-    // `health` follows, and counts how long services stay ready.
-    options += ["--steady", "0"]
-    if let limit = request.context.options.confirmWithin { options += ["--timeout", "\(limit)"] }
-    // The units of a removed node start once it has a release that joins.
-    if step.answer?.isRemoved == true { options.append("--no-start") }
-    options += request.firstUnits.flatMap { ["--only", $0] }
-    options += request.moving.starting.flatMap { ["--start-first", $0] }
-    options += request.moving.reloading.flatMap { ["--reload-first", $0] }
+    let arguments = switchArguments(confirmWithin: seconds)
     switch step.action {
     case .install:
-      // One that does not run now has no requests to lose, and may have to wait for what starts with it.
-      for service in step.node.services where service.profile.start.failsFast && step.runs(service) {
-        options += service.units.flatMap { ["--fail-fast", $0] }
-      }
-      return .begin(installing: step.targetDigest, options: options, on: host)
-    case .restart(let units): return restart(units)
+      return .begin(installing: step.targetDigest, options: arguments + failFastArguments, on: host)
+    case .restart(let units):
+      return restartCommand(for: units)
     case .upgrade:
-      return restart(try await shell.upkeep(step.node.upkeepQuery, on: host).outdated)
+      return restartCommand(for: try await shell.upkeep(step.node.upkeepQuery, on: host).outdated)
     case .secrets where !step.changedSecrets.isEmpty:
       return .begin(
-        installer: ["secrets", "--from", NodeShell.secretsDirectory] + options, secrets: request.secrets)
-    case .secrets, .reboot, .tasks: return .begin(installer: ["recover"])
+        installer: ["secrets", "--from", NodeShell.secretsDirectory] + arguments,
+        secrets: request.secretsArchive)
+    case .secrets, .reboot, .tasks:
+      return .begin(installer: ["recover"])
     case .rollback:
-      // A release under which nothing serves is not worth returning to.
+      // If no service is ready, the current release is not worth returning to, so the rollback is final.
       let services = step.answer?.status?.services ?? []
       let isDown = !services.isEmpty && !services.contains(where: \.isReady)
-      return .begin(
-        installer: ["rollback", "--to", step.targetDigest]
-          + (isDown ? self.options + ["--for-good"] : options))
+      let rollbackArguments = isDown ? commonArguments + ["--for-good"] : arguments
+      return .begin(installer: ["rollback", "--to", step.targetDigest] + rollbackArguments)
     }
   }
 
-  private func restart(_ units: [String]) -> NodeCommand {
-    let known: [String] = units.filter { unit in
-      step.answer?.status?.services.contains { $0.unit == unit } == true
-    }
-    return .begin(installer: known.isEmpty ? ["recover"] : ["restart"] + known + run)
-  }
-
+  /// Has the installer wait until all services are ready and have stayed so.
   func waitUntilHealthy(_ wait: HealthWait) async throws(ConnectionFailure) -> Outcome {
     try await shell.health(wait, isNew: step.action == .install, on: host)
   }
 
-  var confirmCommand: NodeCommand { .installer(["confirm", step.targetDigest] + run) }
-
+  /// Has the installer start a rollback if the active release is unconfirmed.
   func beginRollback() async throws(ConnectionFailure) -> Outcome {
-    try await shell.run(.begin(installer: ["rollback", "--if-unconfirmed"] + run), on: host)
+    try await shell.run(.begin(installer: ["rollback", "--if-unconfirmed"] + runNameArguments), on: host)
+  }
+
+  /// Sends a bundle and the secrets to the node, where the installer stages them.
+  private func upload(_ copy: BundleCopy) async throws(ConnectionFailure) -> Outcome {
+    // The quorum matters only at the switch, after earlier waves have repaired other voters.
+    try await shell.stage(
+      copy, secrets: request.secretsArchive, options: commonArguments + Self.skipQuorumArguments, on: host)
+  }
+
+  /// Returns the installer arguments for a switch: its timeouts, its waivers, and the order of its units.
+  private func switchArguments(confirmWithin seconds: Int) -> [String] {
+    var arguments = commonArguments + ["--confirm-within", "\(seconds)"]
+    if request.allowsMajorityLoss { arguments += Self.skipQuorumArguments }
+    // `waitUntilHealthy(_:)` follows, and measures how long services stay ready.
+    arguments += ["--steady", "0"]
+    if let timeout = request.context.options.confirmWithin { arguments += ["--timeout", "\(timeout)"] }
+    // The units of a removed node start only once it has a release that joins its clusters.
+    if step.answer?.isRemoved == true { arguments.append("--no-start") }
+    arguments += request.firstStageUnits.flatMap { ["--only", $0] }
+    arguments += request.unitsToStartFirst.flatMap { ["--start-first", $0] }
+    arguments += request.unitsToReloadFirst.flatMap { ["--reload-first", $0] }
+    return arguments
+  }
+
+  /// Returns the command that restarts those of the units that the node lists as services. If there are none,
+  /// it returns the installer's `recover` command.
+  private func restartCommand(for units: [String]) -> NodeCommand {
+    let serviceUnits = units.filter { unit in
+      step.answer?.status?.services.contains { $0.unit == unit } == true
+    }
+    guard !serviceUnits.isEmpty else { return .begin(installer: ["recover"]) }
+    return .begin(installer: ["restart"] + serviceUnits + runNameArguments)
   }
 }

@@ -6,12 +6,14 @@ internal import RolloutPlanning
 
 /// Deploys NixOS systems, which Nix builds from the fleet's flake.
 struct NixOSDriver: ReleaseDriver {
+  /// Returns the release keys if the node uses the installer and has no keys yet.
   func initialFiles(for node: FleetNode, answer: NodeAnswer, prerequisites: NodePrerequisites)
     -> [NodePrerequisites.File]
   {
     answer.hasKeys || !node.system.needsInstaller ? [] : prerequisites.releaseKeys
   }
 
+  /// Has Nix evaluate the node's system in the flake.
   func evaluateRelease(of node: Name, in flake: FleetFlake) async throws(FlakeError) -> BuiltRelease? {
     try await flake.evaluateSystem(of: node)
   }
@@ -19,19 +21,17 @@ struct NixOSDriver: ReleaseDriver {
   /// Returns no findings, because Nix reports any error when it evaluates the release.
   func checkBuiltRelease(of node: FleetNode, suggestions: CommandSuggestions) -> Report { Report() }
 
+  /// Returns the systems that the node's answer lists for a rollback, without another query.
   func fetchKeptReleases(
     on node: FleetNode, answer: NodeAnswer, prerequisites: NodePrerequisites?, shell: NodeShell
-  )
-    -> [RollbackTarget]?
-  {
+  ) -> [RollbackTarget]? {
     answer.status?.keptSystems.map { RollbackTarget($0) }
   }
 
+  /// Returns `nil`, because the dry run of a NixOS system is a later stage of planning.
   func fetchPreview(
     of step: DeploymentStep, options: DeploymentOptions, prerequisites: NodePrerequisites?, shell: NodeShell
-  )
-    -> NodePreview?
-  { nil }
+  ) -> NodePreview? { nil }
 
   func makeUpdater(for request: UpdateRequest) -> any NodeUpdater {
     NixOSUpdater(request: request)

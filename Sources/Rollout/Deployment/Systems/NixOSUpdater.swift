@@ -2,7 +2,7 @@ internal import FleetAccess
 internal import Bundles
 internal import NodeConnections
 
-/// Activates or boots the system that the plan has brought to the node, and makes it the default when it is confirmed.
+/// Activates or boots a NixOS system, and makes it the default once it is confirmed.
 struct NixOSUpdater: NodeUpdater {
   let request: UpdateRequest
 
@@ -10,36 +10,46 @@ struct NixOSUpdater: NodeUpdater {
   private var shell: NodeShell { request.context.shell }
   private var host: RemoteHost { step.node.host }
 
-  let stagedBytes = 0
+  let bytesToStage: Int = 0
 
+  /// Protects the system from garbage collection. Planning has already copied it to the node.
   func stage() async throws(ConnectionFailure) -> Outcome {
     try await shell.run(.nixos(["keep", step.targetDigest]), on: host)
   }
 
+  /// Returns the command that delivers the secrets, and activates the system or reboots into it.
   func makeSwitchCommand(confirmWithin seconds: Int) -> NodeCommand {
-    let patience = request.context.options.confirmWithin == nil ? "patient" : "strict"
-    let call =
-      step.isTrialBoot
-      ? [
-        "try_boot", step.targetDigest, "\(seconds)",
-        step.systemPreview?.bootsOnce == true ? "once" : "default",
-      ]
-      : ["switch", step.targetDigest, "\(seconds)", patience, "\(step.node.activationSeconds)"]
-    var restarts = step.node.restartedUnits(forSecrets: step.changedSecrets)
-    if case .restart(let units) = step.action { restarts = units }
-    return .begin(nixos: call + [NodeShell.secretsDirectory] + restarts, secrets: request.secrets)
+    var arguments: [String]
+    if step.isTrialBoot {
+      let bootMode = step.systemPreview?.bootsOnce == true ? "once" : "default"
+      arguments = ["try_boot", step.targetDigest, "\(seconds)", bootMode]
+    } else {
+      let timeoutMode = request.context.options.confirmWithin == nil ? "patient" : "strict"
+      arguments = ["switch", step.targetDigest, "\(seconds)", timeoutMode, "\(step.node.activationSeconds)"]
+    }
+    arguments.append(NodeShell.secretsDirectory)
+    if case .restart(let units) = step.action {
+      arguments += units
+    } else {
+      arguments += step.node.restartedUnits(forSecrets: step.changedSecrets)
+    }
+    return .begin(nixos: arguments, secrets: request.secretsArchive)
   }
 
+  /// Probes the node's services until all are ready and have stayed so.
   func waitUntilHealthy(_ wait: HealthWait) async throws(ConnectionFailure) -> Outcome {
     try await shell.health(wait, ofNixOS: step.node.fullQuery, isNew: step.action == .install, on: host)
   }
 
   var confirmCommand: NodeCommand {
-    let label =
-      step.targetRelease.flatMap { release in release.sequence.map { [release.version, "\($0)"] } } ?? []
-    return .nixos(["confirm", step.targetDigest, "\(Outcome.otherRelease.rawValue)"] + label)
+    var arguments = ["confirm", step.targetDigest, "\(Outcome.otherRelease.rawValue)"]
+    if let release = step.targetRelease, let sequence = release.sequence {
+      arguments += [release.version, "\(sequence)"]
+    }
+    return .nixos(arguments)
   }
 
+  /// Starts the return to the previous system, unless the new one was confirmed.
   func beginRollback() async throws(ConnectionFailure) -> Outcome {
     try await shell.run(.begin(nixos: ["revert"]), on: host)
   }

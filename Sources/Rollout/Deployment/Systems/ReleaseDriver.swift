@@ -25,5 +25,6 @@ protocol ReleaseDriver: Sendable {
 }
 
 extension FleetNode {
+  /// The driver for the node's kind of system.
   var driver: any ReleaseDriver { system.isWholeSystem ? NixOSDriver() : BundleDriver() }
 }
