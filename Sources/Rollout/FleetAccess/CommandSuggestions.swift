@@ -12,7 +12,7 @@ public struct CommandSuggestions: Sendable {
   private let verb: String
   private let arguments: [String]
   private var persistentOptions: [PersistentOption]
-  /// Whether a commit gives the sequence, and not fleet.yaml.
+  /// Whether the release's sequence number comes from a commit instead of fleet.yaml.
   public var isReleaseFromGit: Bool = false
 
   /// Creates the suggestions for the command that is running.
@@ -37,15 +37,16 @@ public struct CommandSuggestions: Sendable {
         ? arguments.filter { $0 != "--resume" && $0 != "--yes" } : arguments)
   }
 
-  /// Returns the running command with this option for missing data in place of any other.
+  /// Returns the running command line with `choice` as its only option for handling missing data.
   public func retry(with choice: DataChoice) -> String {
-    let options = DataChoice.allCases.map { "--" + $0.rawValue }
-    // `--set-aside` and its value work only with `--restore`.
-    let kept = zip([""] + arguments, arguments).filter {
-      choice == .restore || ![$0, $1].contains("--set-aside")
+    let dataOptions = DataChoice.allCases.map { "--" + $0.rawValue }
+    var keptArguments: [String] = []
+    for (previous, argument) in zip([""] + arguments, arguments) where !dataOptions.contains(argument) {
+      // `--set-aside` and its value work only with `--restore`.
+      let isSetAside = previous == "--set-aside" || argument == "--set-aside"
+      if choice == .restore || !isSetAside { keptArguments.append(argument) }
     }
-    .map(\.1)
-    return retry(arguments: kept.filter { !options.contains($0) } + ["--" + choice.rawValue])
+    return retry(arguments: keptArguments + ["--" + choice.rawValue])
   }
 
   /// Returns suggestions that omit a persistent option, such as `without`.
@@ -163,6 +164,7 @@ public struct CommandSuggestions: Sendable {
     OfferedCommand(verb, (arguments + commandArguments(for: options)).map(shellWord)).description
   }
 
+  /// Returns the options as command-line arguments of the form `--OPTION VALUE`.
   private func commandArguments(for persistentOptions: [PersistentOption]) -> [String] {
     persistentOptions.flatMap { ["--" + $0.option, $0.value] }
   }

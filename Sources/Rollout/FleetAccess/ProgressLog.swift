@@ -12,6 +12,7 @@ public final class ProgressLog: Sendable {
     var reason: String
     var sinceLastLine: Stopwatch = .init()
 
+    /// Returns a line that says why and for how long the node has been waited for.
     func description(for node: Name) -> String {
       if reason == ProgressLog.rollbackReason { return "\(node): rolling back (\(clock.seconds) s)" }
       return "\(node): waiting \(clock.seconds) s for \(reason)"
@@ -33,9 +34,14 @@ public final class ProgressLog: Sendable {
   private let clock: Stopwatch?
   private let fit: @Sendable (String) -> String
   private let write: @Sendable (String) -> Void
-  /// Seconds after which a log gets the same reason again.
+  /// The number of seconds after which an unchanged reason is logged again.
   private static let reminderSeconds: Int = 15
+  private static let clearLine: String = "\r\u{1b}[K"
+  private static let disableWrapping: String = "\u{1b}[?7l"
+  private static let enableWrapping: String = "\u{1b}[?7h"
 
+  /// Creates a log that passes its output to `write`.
+  ///
   /// - Parameters:
   ///   - isTimed: Whether each line begins with the seconds since now.
   ///   - fit: Breaks a long line for a terminal.
@@ -53,7 +59,7 @@ public final class ProgressLog: Sendable {
   /// Writes one line to the log.
   public func log(_ line: String) {
     state.withLock { state in
-      write((state.statusLine.isEmpty ? "" : "\r\u{1b}[K") + formatLine(line))
+      write((state.statusLine.isEmpty ? "" : Self.clearLine) + formatLine(line))
       state.statusLine = ""
       drawStatusLine(&state)
     }
@@ -97,7 +103,8 @@ public final class ProgressLog: Sendable {
   /// Returns an event as a line of the log, with the elapsed time in front.
   private func formatLine(_ event: String) -> String {
     let seconds = clock.map { "\($0.seconds) s " } ?? ""
-    // The time takes the place of an indentation, so that the rest of a long line is not mistaken for an event.
+    // The time takes the place of an indentation, so that the rest of a long line is not mistaken for an
+    // event.
     let margin = seconds.isEmpty ? "" : String(repeating: " ", count: max(7, seconds.count + 1))
     let line = margin + terminalSafe(event)
     let time = seconds.isEmpty ? "" : margin.dropFirst(seconds.count + 1) + seconds + " "
@@ -110,8 +117,10 @@ public final class ProgressLog: Sendable {
     let others = state.waits.count > 1 ? " (and \(state.waits.count - 1) more)" : ""
     let line =
       state.waits.min { $0.key < $1.key }.map { terminalSafe($1.description(for: $0)) + others } ?? ""
-    // Without wrapping: a carriage return would only go back to the start of the last row.
-    if line != state.statusLine { write("\r\u{1b}[K" + (line.isEmpty ? "" : "\u{1b}[?7l\(line)\u{1b}[?7h")) }
+    // Wrapping is disabled, because a carriage return would only go back to the start of the last row.
+    if line != state.statusLine {
+      write(Self.clearLine + (line.isEmpty ? "" : Self.disableWrapping + line + Self.enableWrapping))
+    }
     state.statusLine = line
   }
 }

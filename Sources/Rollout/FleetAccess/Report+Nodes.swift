@@ -12,9 +12,9 @@ extension Report {
   /// The exit status of a command for running nodes. It is 3 if the state of a node is unknown, or if
   /// another rollout holds the node.
   public var rolloutStatus: ExitStatus {
-    let unknown = [RolloutRules.silentNode, RolloutRules.held, RolloutRules.lost, PowerRules.silent].map(
-      \.code)
-    if errors.diagnostics.contains(where: { unknown.contains($0.code) }) { return .environment }
+    let environmentRules = [RolloutRules.silentNode, RolloutRules.held, RolloutRules.lost, PowerRules.silent]
+    let environmentCodes = environmentRules.map(\.code)
+    if errors.diagnostics.contains(where: { environmentCodes.contains($0.code) }) { return .environment }
     return hasErrors ? .findings : .done
   }
 }

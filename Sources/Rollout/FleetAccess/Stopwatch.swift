@@ -2,9 +2,10 @@ internal import Host
 
 /// Measures the time since its creation on the monotonic clock.
 public struct Stopwatch: Sendable {
-  private let start: Int = HostClock.milliseconds
+  private let startMilliseconds: Int = HostClock.milliseconds
 
   public init() {}
 
-  public var seconds: Int { (HostClock.milliseconds - start) / 1000 }
+  /// The number of whole seconds that have elapsed.
+  public var seconds: Int { (HostClock.milliseconds - startMilliseconds) / 1000 }
 }

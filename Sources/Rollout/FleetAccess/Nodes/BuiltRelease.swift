@@ -7,68 +7,72 @@ public import NodeConnections
 
 /// The release of a node as it was built: a bundle, or a NixOS system.
 public struct BuiltRelease: Sendable {
-  /// What the node names it by: the digest of the bundle's manifest, or a store path.
+  /// The identifier of the release on a node: the digest of the bundle's manifest, or a store path.
   public var digest: String { identity.digest }
-  /// Its name for people.
+  /// The human-readable name of the release.
   public var version: String { identity.version }
-  /// As the node will describe it.
+  /// The release as the node will report it.
   public let identity: NodeStatus.Release
-  /// The file and its bytes; `nil` for a NixOS system.
+  /// The path of the bundle and its size in bytes, or `nil` for a NixOS system.
   public let bundle: (path: String, size: Int)?
   /// Whether anyone has signed the bundle; `nil` for a NixOS system.
   public let isSigned: Bool?
-  /// Known for a system of the user's flake, of which the profile says nothing.
+  /// The machine that the system is for. It is set for the user's own flake, where the profile does not
+  /// describe the machine.
   public var machine: BuiltRelease.Machine?
 
-  /// - Parameter release: `nil` for a system that is known by its store path alone.
+  /// Creates the release for the NixOS system at a store path.
+  ///
+  /// - Parameter release: The version and sequence, or `nil` if only the store path is known.
   public init(system path: String, of release: Release?) {
     identity = NodeStatus.Release(
       system: path, version: release?.version.value, sequence: release?.sequence.value)
-    (bundle, isSigned) = (nil, nil)
+    bundle = nil
+    isSigned = nil
   }
 
-  /// Reads a node's directory in `out/FLEET`; `nil` if it has no bundle.
-  public init?(nodeDirectory node: String) {
-    let folder = node + "/bundle"
-    guard let name = try? HostFile.list(folder).map(\.name).first(where: { $0.hasSuffix(".tar") }),
-      let (head, size) = try? Self.head(of: folder + "/" + name)
+  /// Reads the bundle in a node's directory of `out/FLEET`. Returns `nil` if there is no readable bundle.
+  public init?(nodeDirectory: String) {
+    let directory = nodeDirectory + "/bundle"
+    guard let name = try? HostFile.list(directory).map(\.name).first(where: { $0.hasSuffix(".tar") }),
+      let (header, size) = try? Self.readHeader(ofBundleAt: directory + "/" + name)
     else { return nil }
-    let start = BundleStart(head)
+    let start = BundleStart(header)
     guard let manifest = start.manifest, let digest = start.digest else { return nil }
     identity = NodeStatus.Release(digest: digest.description, manifest)
-    bundle = (folder + "/" + name, size)
+    bundle = (directory + "/" + name, size)
     isSigned = start.signatures != nil
   }
 
-  /// Whether it is what a node runs, whatever secrets it was installed with.
+  /// Returns whether a node runs this release, regardless of the secrets that it was installed with.
   public func isActive(in status: NodeStatus?) -> Bool {
-    guard identity.sequence != nil else { return status?.release?.digest == digest }
-    return status?.release.map {
-      ($0.digest, $0.version, $0.sequence) == (digest, version, identity.sequence)
-    }
-      ?? false
+    guard let active = status?.release, active.digest == digest else { return false }
+    return identity.sequence == nil || (active.version == version && active.sequence == identity.sequence)
   }
 
-  /// Whether no later build has put another bundle in its place.
+  /// Whether the file on disk is still this bundle. A later build may have replaced it.
   public var isUnchangedOnDisk: Bool {
     guard let bundle else { return true }
-    return (try? Self.head(of: bundle.path)).flatMap { BundleStart($0.bytes).digest?.description } == digest
+    guard let header = try? Self.readHeader(ofBundleAt: bundle.path) else { return false }
+    return BundleStart(header.bytes).digest?.description == digest
   }
 
-  /// The beginning of the bundle, which a node can check before it has the rest.
+  /// Reads the beginning of the bundle, which a node can check before it has the rest. Returns `nil` for a
+  /// NixOS system.
   public func readBundleHeader() throws(HostError) -> [UInt8]? {
     guard let bundle else { return nil }
-    return try Self.head(of: bundle.path).bytes
+    return try Self.readHeader(ofBundleAt: bundle.path).bytes
   }
 
-  /// All of the bundle.
+  /// A transfer of the entire bundle, or `nil` for a NixOS system.
   public var fullCopy: BundleCopy? {
     bundle.map { BundleCopy(of: $0.path, digest: digest, ranges: [0..<$0.size]) }
   }
 
-  /// The members that `BundleStart` reads, and the size of the whole file.
-  private static func head(of bundle: String) throws(HostError) -> (bytes: [UInt8], size: Int) {
-    let reader = try HostReader(bundle)
+  /// Reads the leading members of a bundle, which `BundleStart` parses. Returns them with the size of the
+  /// whole file.
+  private static func readHeader(ofBundleAt path: String) throws(HostError) -> (bytes: [UInt8], size: Int) {
+    let reader = try HostReader(path)
     var bytes = try reader.read(64 << 10)
     if BundleStart(bytes).signatures == nil { bytes += try reader.read(BundleStart.limit - bytes.count) }
     return (Array(bytes.prefix(BundleStart(bytes).size)), reader.status.size)

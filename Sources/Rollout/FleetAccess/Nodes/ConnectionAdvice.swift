@@ -23,11 +23,11 @@ struct ConnectionAdvice {
           RolloutRules.hostKey,
           "pin it with --pin \(node.name)=FINGERPRINT; `\(suggestions.command(.deploy))` prints the fingerprint"
         )
-      case .otherHostKey(let shown, _):
+      case .otherHostKey(let fingerprint, _):
         (
           RolloutRules.otherHostKey,
           "compare the key with the machine's console; if it was installed again, run "
-            + "`\(suggestions.command(.deploy, "--pin", "\(node.name)=\(shown ?? "FINGERPRINT")"))`"
+            + "`\(suggestions.command(.deploy, "--pin", "\(node.name)=\(fingerprint ?? "FINGERPRINT")"))`"
         )
       case .noHostKeyType: (RolloutRules.noAccess, "run `ssh-keygen -A` on the node, and restart sshd")
       case .noLogin:
@@ -67,12 +67,13 @@ struct ConnectionAdvice {
         )
       case .wrongPassword, .untriedPassword: (RolloutRules.noAccess, ConnectionFailure.refusalHelp)
       case .noProgram: (RolloutRules.noAccess, "install openssh-client")
-      case .unreadable(let fault): (HostRules.unreadable, remedy(for: fault.part))
+      case .unreadable(let error): (HostRules.unreadable, remedy(for: error.part))
       }
     let message = failure.fault == nil ? failure.message : terminalSafe(failure.message)
     return node.finding(rule, message: message, help: help, severity: severity)
   }
 
+  /// Returns advice for a node that cannot report its state because this part of it is broken.
   private func remedy(for part: NodeFault.Part) -> String {
     switch part {
     case .installer: "run `\(suggestions.command(.deploy))`, which brings this version's installer"
@@ -83,8 +84,9 @@ struct ConnectionAdvice {
     }
   }
 
-  private func remedy(for silence: ConnectionFailure.Silence) -> String {
-    switch silence {
+  /// Returns advice for a node that does not answer for this reason.
+  private func remedy(for cause: ConnectionFailure.Silence) -> String {
+    switch cause {
     case .unknownName: "set `access.ssh` to a name that resolves, or to its address"
     case .refused:
       "check that sshd listens on that port (`access.port`), or wait 30 s if a firewall limits connections"

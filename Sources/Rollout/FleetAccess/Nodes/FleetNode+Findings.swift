@@ -45,9 +45,9 @@ extension FleetNode {
     guard case .distribution(let id, let version) = profile.target.system.value, system.runs(on: answer),
       !(answer.system + ".").hasPrefix("\(id) \(version).")
     else { return Report() }
-    let found: String = answer.system.isEmpty ? "an unknown system" : terminalSafe(answer.system)
+    let actualSystem = answer.system.isEmpty ? "an unknown system" : terminalSafe(answer.system)
     return finding(
-      HostRules.otherDistribution, message: "runs \(found), but its profile says \(id) \(version)",
+      HostRules.otherDistribution, message: "runs \(actualSystem), but its profile says \(id) \(version)",
       help:
         "correct `target` in the profile, \(suggestions.newReleaseAdvice), and run `\(suggestions.command(.deploy))`"
     )
@@ -66,7 +66,7 @@ extension FleetNode {
         help: (setting ?? "") + system.wrongMachineHelp)
     }
     let owner = answer.identity ?? answer.status?.release?.node
-    let machine: String? =
+    let mismatch: String? =
       if let owner, owner != identity, owner != name.description {
         "belongs to \(owner)"
       } else if !system.runs(on: answer) {
@@ -74,20 +74,21 @@ extension FleetNode {
       } else {
         nil
       }
-    guard let machine else { return Report() }
+    guard let mismatch else { return Report() }
     return finding(
-      RolloutRules.wrongNode, message: "is reached at a machine that \(machine)",
+      RolloutRules.wrongNode, message: "is reached at a machine that \(mismatch)",
       help: system.wrongMachineHelp)
   }
 
   /// Reports a `remove` or `eject` that was interrupted on this node.
   public func departureFindings(for answer: NodeAnswer, suggestions: CommandSuggestions) -> Report {
     guard let kind = answer.departure else { return Report() }
+    let command =
+      kind == .remove
+      ? suggestions.removeCommand(for: name.description) : suggestions.ejectCommand(for: name.description)
     return finding(
       DepartureRules.unfinished, message: "was interrupted in `\(kind.rawValue)`",
-      help:
-        "run `\(kind == .remove ? suggestions.removeCommand(for: "\(name)") : suggestions.ejectCommand(for: "\(name)"))` to finish that"
-    )
+      help: "run `\(command)` to finish that")
   }
 
   /// Returns a finding that explains why this node cannot be queried.

@@ -21,6 +21,22 @@ public struct FleetNode: Sendable {
     public let tasks: [NodeTask]
     @Indirect public private(set) var validation: NodeTask?
     @Indirect public private(set) var profile: FleetModel.Service
+
+    /// Collects the units, data paths and tasks of a service from its profile.
+    fileprivate init(_ service: FleetModel.Service, on node: Node, hasProfileErrors: Bool) {
+      name = service.name.value
+      // A service whose command was left out still has its unit.
+      units = hasProfileErrors && service.isFilesOnly ? [service.unit] : service.startedUnits
+      joinUnit = service.join != nil && node.firstBoot.isEnabled.value ? service.joinUnit : nil
+      let markers = ["joined", "initialized"].map {
+        "\(node.firstBoot.stateDirectory.value)/.\(service.name.value)-\($0)"
+      }
+      memberFiles = (service.state.map(\.path.value) + markers).map { "/var/lib/" + $0 }
+      // A script must not run with a variable that is wrong or missing.
+      tasks = hasProfileErrors ? [] : service.tasks.map { NodeTask($0, of: service, on: node.nodeSystem) }
+      validation = NodeTask(validating: service, on: node.nodeSystem)
+      profile = service
+    }
   }
 
   public let name: Name
@@ -46,6 +62,7 @@ public struct FleetNode: Sendable {
   /// How long its services may take to stop, one after another, in seconds.
   public let stopSeconds: Int
   @Indirect public private(set) var profile: Node
+  /// The parts of the node's profile that errors make unreliable.
   public let doubts: NodeDoubts
   /// Addresses that are reserved for documentation, so that only a host of a lab can have them.
   public let placeholderAddresses: [Sourced<IPAddress>]
@@ -57,14 +74,22 @@ public struct FleetNode: Sendable {
   /// Whether the node's release is damaged, and counts as absent because the operator wants it replaced.
   public var isDamaged: Bool = false
 
+  /// The limit for the start or stop timeout of one service when timeouts are added up.
+  private static let maximumServiceSeconds: Int = 86_400
+  /// The time that an activation may take apart from stopping and starting services.
+  private static let baseActivationSeconds: Int = 900
+
+  /// Creates a node from its profile, and reads its built release if there is one.
+  ///
+  /// - Parameter buildDirectory: The fleet's build output, `out/FLEET`.
   init(
-    _ node: Node, declaredSecrets declared: [Name: SecretDeclaration] = [:], buildDirectory results: String,
-    isInLab: Bool = false,
-    doubts: NodeDoubts = NodeDoubts()
+    _ node: Node, declaredSecrets: [Name: SecretDeclaration] = [:], buildDirectory: String,
+    isInLab: Bool = false, doubts: NodeDoubts = .init()
   ) {
     self.doubts = doubts
     name = node.name.value
-    let secrets = DeliveredSecrets(node, declared: declared, directory: "\(results)/\(name)/extra-files")
+    let secrets = DeliveredSecrets(
+      node, declaredSecrets: declaredSecrets, extraFilesDirectory: "\(buildDirectory)/\(name)/extra-files")
     self.secrets = secrets
     var host = isInLab ? RemoteHost(inLab: node) : RemoteHost(node)
     host.secretPaths = secrets.files.filter { $0.stored?.isPrivate == true }.map(\.path)
@@ -80,28 +105,19 @@ public struct FleetNode: Sendable {
     joinsCluster = node.mode.value == .join
     groups = node.memberships.filter(\.votes).map(\.group)
     services = node.services.map { service in
-      let markers = ["joined", "initialized"].map {
-        "\(node.firstBoot.stateDirectory.value)/.\(service.name.value)-\($0)"
-      }
-      let isInDoubt = doubts.services.contains(service.name.value)
-      // A script must not run with a variable that is wrong or missing.
-      let tasks = isInDoubt ? [] : service.tasks
-      // A service whose command was left out still has its unit.
-      let units = isInDoubt && service.isFilesOnly ? [service.unit] : service.startedUnits
-      return Service(
-        name: service.name.value, units: units,
-        joinUnit: service.join != nil && node.firstBoot.isEnabled.value ? service.joinUnit : nil,
-        memberFiles: (service.state.map(\.path.value) + markers).map { "/var/lib/" + $0 },
-        tasks: tasks.map { NodeTask($0, of: service, on: node.nodeSystem) },
-        validation: NodeTask(validating: service, on: node.nodeSystem), profile: service)
+      Service(service, on: node, hasProfileErrors: doubts.services.contains(service.name.value))
     }
     startSeconds = (node.services.map(\.start.timeout.value.milliseconds).max() ?? 0) / 1000
-    stopSeconds = node.services.reduce(0) { $0 + min($1.start.stopTimeout.value.milliseconds / 1000, 86_400) }
-    release = hasRelease ? system.loadRelease(in: "\(results)/\(name)") : nil
+    stopSeconds = node.services.reduce(0) { total, service in
+      total + min(service.start.stopTimeout.value.milliseconds / 1000, Self.maximumServiceSeconds)
+    }
+    release = hasRelease ? system.loadRelease(in: "\(buildDirectory)/\(name)") : nil
   }
 
   /// How long it may take to activate a release: its services may stop and start one after another.
-  public var activationSeconds: Int { 900 + stopSeconds + min(startSeconds, 86_400) * services.count }
+  public var activationSeconds: Int {
+    Self.baseActivationSeconds + stopSeconds + min(startSeconds, Self.maximumServiceSeconds) * services.count
+  }
 
   /// The ssh keys that its release admits.
   public var loginKeys: [LoginKey] {
@@ -144,11 +160,12 @@ public struct FleetNode: Sendable {
 
   /// Returns the units that restart together with these services.
   public func restartedUnits(forServices names: Set<Name>) -> [String] {
-    let chosen = profile.services.filter {
+    let selectedServices = profile.services.filter {
       names.contains($0.name.value) && !$0.isFilesOnly
     }
-    let effect = NodeUnits.table(for: profile).effect(on: chosen.map(\.unitFileName)).restarts
-    return Set(effect + chosen.flatMap(\.startedUnits)).sorted()
+    let affectedUnits = NodeUnits.table(for: profile).effect(on: selectedServices.map(\.unitFileName))
+      .restarts
+    return Set(affectedUnits + selectedServices.flatMap(\.startedUnits)).sorted()
   }
 
   /// Returns the units that systemd stops together with these, because they require them.
@@ -211,13 +228,13 @@ public struct FleetNode: Sendable {
     query.secrets = secrets.paths
     query.certificates = secrets.certificatePaths
     // A machine is not set up just because it runs sshd, whose settings the profile has.
-    let serving = services.filter { service in
-      let own = service.profile
-      return system.isWholeSystem || isDamaged || own.isGenerated || !own.ports.isEmpty
-        || own.health.live != nil
-        || own.health.ready != nil
+    let significantServices = services.filter { service in
+      let declaration = service.profile
+      return system.isWholeSystem || isDamaged || declaration.isGenerated || !declaration.ports.isEmpty
+        || declaration.health.live != nil
+        || declaration.health.ready != nil
     }
-    query.units = serving.flatMap { service in service.units.map { "\(service.name):\($0)" } }
+    query.units = significantServices.flatMap { service in service.units.map { "\(service.name):\($0)" } }
     query.votingUnits = groups.compactMap(service).flatMap(\.units)
     if system.isDescribedByScripts { query.checks = ScriptProbe.checks(of: profile) }
     return query

@@ -1,6 +1,7 @@
 internal import Bundles
 internal import Diagnostics
 public import FleetModel
+internal import Host
 public import NodeConnections
 public import RolloutPlanning
 
@@ -16,15 +17,23 @@ public struct FleetSnapshot: Sendable {
 
   /// Queries all of these nodes concurrently.
   public init(querying nodes: [FleetNode], shell: NodeShell, progress: ProgressLog? = nil) async {
-    let ask = { @Sendable (node: FleetNode) async -> Answer in
+    let query = { @Sendable (node: FleetNode) async -> Answer in
       do throws(ConnectionFailure) { return .success(try await shell.ask(node.host, node.fullQuery)) } catch {
         return .failure(error)
       }
     }
     answers = await nodes.mapConcurrently { node -> Answer in
-      guard let progress else { return await ask(node) }
-      return await progress.whileWaiting(on: node.name, for: "its answer") { () -> Answer in await ask(node) }
+      guard let progress else { return await query(node) }
+      return await progress.whileWaiting(on: node.name, for: "its answer") { () -> Answer in await query(node)
+      }
     }
+  }
+
+  /// Opens connections to these nodes, queries them concurrently, and closes the connections.
+  init(querying nodes: [FleetNode], knownHosts: String) async throws(HostError) {
+    let shell = try NodeShell(hosts: nodes.map(\.host), knownHosts: knownHosts)
+    await self.init(querying: nodes, shell: shell)
+    await shell.close()
   }
 
   /// Returns a node's answer, or `nil` if the node was not queried or did not answer.
@@ -84,26 +93,30 @@ public struct FleetSnapshot: Sendable {
   {
     let isStale = step != nil
     guard let answer = self[node.name] else { return RolloutNode(node.name, .silent, isStale: isStale) }
+    let uncountedGroups = node.groups.filter { !countsTowardsQuorum(node, in: $0) }
+    let uncountedNames = Set(uncountedGroups.map(\.name.value))
     if answer.isUnmanaged {
-      let down = Set(node.groups.filter { !countsTowardsQuorum(node, in: $0) }.map(\.name.value))
-      let stopped = Set(node.services.map(\.name)).subtracting(
-        node.services(withUnits: answer.unmanagedUnits))
-      return RolloutNode(node.name, .ready, isStale: isStale, downIn: down, stopped: stopped)
+      let running = node.services(withUnits: answer.unmanagedUnits)
+      let stopped = Set(node.services.map(\.name)).subtracting(running)
+      return RolloutNode(node.name, .ready, isStale: isStale, downIn: uncountedNames, stopped: stopped)
     }
     guard let status = answer.status, status.release != nil, !answer.isRemoved else {
       return RolloutNode(node.name, .bare, isStale: isStale, joins: node.joinsCluster)
     }
-    let uncounted = node.groups.filter { !countsTowardsQuorum(node, in: $0) }
-    let down = Set(
-      uncounted.filter { ![.absent, .doubtful].contains(serviceState(of: $0, on: node)) }.map(\.name.value))
-    let isDown =
-      node.groups.isEmpty
-      ? !status.broken.isEmpty && status.doubted.isEmpty && !status.services.contains(where: \.isReady)
-      : !down.isEmpty && node.groups.allSatisfy { down.union(interrupted).contains($0.name.value) }
+    let isDown: Bool
+    if node.groups.isEmpty {
+      isDown = !status.broken.isEmpty && status.doubted.isEmpty && !status.services.contains(where: \.isReady)
+    } else {
+      let downGroups = uncountedGroups.filter {
+        ![.absent, .doubtful].contains(serviceState(of: $0, on: node))
+      }
+      let unavailableNames = interrupted.union(downGroups.map(\.name.value))
+      isDown = !downGroups.isEmpty && node.groups.allSatisfy { unavailableNames.contains($0.name.value) }
+    }
     var state = RolloutNode(
       node.name, isDown ? .unready : .ready, isStale: isStale, joins: node.joinsCluster,
-      downIn: Set(uncounted.map(\.name.value)), stopped: node.services(withUnits: status.down),
-      restarts: step?.affectedServices)
+      downIn: uncountedNames, stopped: node.services(withUnits: status.down), restarts: step?.affectedServices
+    )
     state.leads = step?.interrupts(any: node.services(ledIn: status)) == true
     return state
   }
@@ -113,12 +126,18 @@ public struct FleetSnapshot: Sendable {
   /// Releases name a new voter before it has joined, so the oldest release counts. They also keep naming a
   /// voter that has left, which is counted unless `removed` lists the group for that node.
   public func groupSizes(of groups: [QuorumGroup], removed: [Name: [Name]]) -> [Name: Int] {
-    groups.reduce(into: [:]) { sizes, group in
-      let (name, voters) = (group.name.value, group.voters.map(\.value))
-      let named = voters.compactMap { self[$0]?.status?.groups[name.description]?.voters }.min()
-      let left = removed.count { $1.contains(name) && !voters.contains($0) }
-      sizes[name] = named.map { max($0 > voters.count ? $0 - left : $0, installedVoterCount(of: group)) }
+    var sizes: [Name: Int] = [:]
+    for group in groups {
+      let name = group.name.value
+      let voters = group.voters.map(\.value)
+      let reportedSizes = voters.compactMap { self[$0]?.status?.groups[name.description]?.voters }
+      guard var size = reportedSizes.min() else { continue }
+      if size > voters.count {
+        size -= removed.count { node, groupNames in groupNames.contains(name) && !voters.contains(node) }
+      }
+      sizes[name] = max(size, installedVoterCount(of: group))
     }
+    return sizes
   }
 
   /// Returns the number of voters that are set up, or may be because they did not answer.

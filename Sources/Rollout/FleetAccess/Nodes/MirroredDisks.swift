@@ -3,11 +3,11 @@ public import DiskPlanning
 public import FleetModel
 public import NodeConnections
 
-/// The disks of a profile beside the arrays that run on its node. Partition labels tie the two together.
+/// Matches the disks of a profile to the mdraid arrays that run on its node, by partition label.
 public struct MirroredDisks {
-  /// Why imagegen cannot replace a disk.
+  /// The reason why imagegen cannot replace a disk.
   public struct ReplacementError: Error {
-    /// What follows the node's name.
+    /// The text that follows the node's name in the message.
     public let reason: String
     public let help: String
 
@@ -25,34 +25,24 @@ public struct MirroredDisks {
     self.arrays = arrays
   }
 
-  /// Refuses systems and layouts that need other steps.
+  /// Returns the mirrored disks of a node. Throws with manual instructions if `disk replace` does not
+  /// support its system or disk layout.
   public static func makeValidated(for node: Node, arrays: [RunningArray]) throws(ReplacementError)
     -> MirroredDisks
   {
-    let table = "copy a good disk's table with `sgdisk --replicate=NEW GOOD && sgdisk --randomize-guids NEW`"
+    let partitioningHelp =
+      "copy a good disk's table with `sgdisk --replicate=NEW GOOD && sgdisk --randomize-guids NEW`"
     guard let request = node.disk, let plan = DiskPlanner.plan(request).value else {
       throw ReplacementError(
         reason: "has no disk layout in its profile",
-        help: "on the node, \(table), add its partitions with `mdadm --add`, and install the boot loader")
+        help:
+          "on the node, \(partitioningHelp), add its partitions with `mdadm --add`, and install the boot loader"
+      )
     }
-    let hasMirroredBtrfs = plan.contents.contains { content in
-      guard case .fileSystem(let system)? = content.innermost else { return false }
-      return system.btrfs?.devices.isEmpty == false
-    }
-    let loader: String = node.nodeSystem.bootLoaderHelp
-    let other: (what: String, command: String)? =
-      if !plan.pools.isEmpty {
-        ("uses ZFS", "zpool replace")
-      } else if hasMirroredBtrfs {
-        ("uses the RAID of btrfs", "btrfs replace start")
-      } else if let obstacle = node.nodeSystem.arrayRepairLimitation, !plan.arrays.isEmpty {
-        (obstacle, "mdadm --add")
-      } else {
-        nil
-      }
-    if let other {
+    if let (reason, command) = manualRepair(for: plan, on: node.nodeSystem) {
       throw ReplacementError(
-        reason: other.what, help: "on the node, \(table), run `\(other.command)`, \(loader)")
+        reason: reason,
+        help: "on the node, \(partitioningHelp), run `\(command)`, \(node.nodeSystem.bootLoaderHelp)")
     }
     guard !plan.arrays.isEmpty else {
       throw ReplacementError(
@@ -62,10 +52,28 @@ public struct MirroredDisks {
     return MirroredDisks(plan: plan, arrays: arrays)
   }
 
-  public static let reinstallationHelp =
+  /// Returns why the operator must repair this layout by hand and with which command, or `nil` if the
+  /// layout has no unsupported RAID.
+  private static func manualRepair(
+    for plan: DiskPlan, on system: any NodeSystem
+  ) -> (reason: String, command: String)? {
+    if !plan.pools.isEmpty { return ("uses ZFS", "zpool replace") }
+    let hasMirroredBtrfs = plan.contents.contains { content in
+      guard case .fileSystem(let fileSystem)? = content.innermost else { return false }
+      return fileSystem.btrfs?.devices.isEmpty == false
+    }
+    if hasMirroredBtrfs { return ("uses the RAID of btrfs", "btrfs replace start") }
+    if let limitation = system.arrayRepairLimitation, !plan.arrays.isEmpty {
+      return (limitation, "mdadm --add")
+    }
+    return nil
+  }
+
+  /// The advice for a disk whose contents no array can rebuild.
+  public static let reinstallationHelp: String =
     "put the new disk into the profile, install the node again, and restore its data"
 
-  /// The running array that a partition of the profile belongs into.
+  /// Returns the running array to which a partition of the profile belongs.
   public func array(of partition: DiskPlan.Partition) -> RunningArray? {
     guard let name = partition.arrayName else { return nil }
     let labels = plan.partitions.filter { $0.arrayName == name }.map(\.label)
@@ -75,26 +83,26 @@ public struct MirroredDisks {
     }
   }
 
-  /// The member that a partition of the profile is, unless it has failed.
+  /// Returns the array member for a partition of the profile, or `nil` if it is absent or has failed.
   public func workingMember(for partition: DiskPlan.Partition) -> RunningArray.Member? {
     array(of: partition)?.members.first { $0.label == partition.label && $0.state != .failed }
   }
 
-  /// The disks that an array misses, in the plan's order.
+  /// Returns the disks that are absent from a degraded array or have failed in it, in the plan's order.
   ///
-  /// - Parameter array: `nil` for any.
+  /// - Parameter array: The array to examine, or `nil` for all arrays.
   public func missingDisks(from array: RunningArray? = nil) -> [DiskPlan.Disk] {
     plan.disks.filter { disk in
       disk.partitions.contains { partition in
-        guard let own = self.array(of: partition), array == nil || array == own else { return false }
-        return own.missing > 0 && workingMember(for: partition) == nil
+        guard let owner = self.array(of: partition), array == nil || array == owner else { return false }
+        return owner.missing > 0 && workingMember(for: partition) == nil
       }
     }
   }
 }
 
 extension DiskPlan.Partition {
-  /// The array of the profile that it is a member of, directly or in LUKS.
+  /// The name of the array of which the partition is a member, directly or inside LUKS.
   public var arrayName: String? {
     if case .arrayMember(let name)? = content?.innermost { name.value } else { nil }
   }

@@ -2,21 +2,23 @@ internal import Encodings
 public import NodeConnections
 
 extension NodeChange.Commit {
-  /// As `git describe --always --dirty` would name it.
+  /// The commit's short name, as `git describe --always --dirty` would print it.
   public var text: String { id.prefix(12) + (isDirty ? "-dirty" : "") }
 
-  /// Whether a word is that name, with any number of digits.
-  public func matches(name word: String) -> Bool {
-    word.hasSuffix("-dirty") == isDirty && id.hasPrefix(word.prefix { $0 != "-" })
+  /// Returns whether `name` is an abbreviation of this commit, with `-dirty` exactly if the commit is dirty.
+  public func matches(name: String) -> Bool {
+    name.hasSuffix("-dirty") == isDirty && id.hasPrefix(name.prefix { $0 != "-" })
   }
 }
 
 extension NodeChange {
+  /// The time of the change, such as `2026-01-05T10:00:00Z`.
   public var date: String { Timestamp(secondsSince1970: time).text }
 
-  /// `by ci@runner at 2026-01-05T10:00:00Z`.
+  /// A phrase with the operator and the time, such as `by ci@runner at 2026-01-05T10:00:00Z`.
   public var author: String { terminalSafe("by \(run.operatorName) at \(date)") }
 
+  /// A phrase with the origin of the change, such as
   /// `deployed by ci@runner at 2026-01-05T10:00:00Z, commit 3f2a9c81d07e`.
   public var attribution: String {
     (action == .rollback ? "restored " : "deployed ") + author
@@ -37,7 +39,8 @@ extension NodeChange.Result {
 }
 
 extension NodeHistory {
-  /// A release's version. A system of the user's flake has only a hash, so its commit follows.
+  /// Returns a release's version for display. A system of the user's flake has only a hash, so its commit
+  /// is appended.
   public func label(of release: NodeStatus.Release) -> String {
     guard release.sequence == nil else { return release.version }
     guard let change = deployment(of: release) else { return "\(release.version) (no rollout recorded)" }

@@ -2,12 +2,13 @@ public import FleetModel
 public import Host
 internal import NodeConnections
 
-/// Whether a node serves.
+/// A summary of whether a node is reachable and healthy.
 public enum NodeCondition: Hashable, Sendable {
-  /// It runs a release, and its health checks hold.
+  /// The node runs a release, and its health checks pass.
   case ready
   case broken(units: [String])
   case withoutRelease
+  /// The node's host key is not pinned.
   case unpinned
   /// `imagegen remove` has taken it out of its clusters.
   case removed
@@ -15,10 +16,10 @@ public enum NodeCondition: Hashable, Sendable {
 
   /// Whether it runs a release as a member of its clusters.
   public var isServing: Bool { if case .broken = self { true } else { self == .ready } }
-  /// Whether it has taken a login.
+  /// Whether the node accepted a login and reported its state.
   public var isKnown: Bool { if case .unknown = self { false } else { self != .unpinned } }
 
-  /// Why it is not ready, as the end of a sentence that begins with its name.
+  /// The reason why the node is not ready, as a phrase that follows its name, or `nil` if it is ready.
   public var problem: String? {
     switch self {
     case .ready: nil
@@ -30,37 +31,27 @@ public enum NodeCondition: Hashable, Sendable {
     }
   }
 
-  /// Asks all of these nodes at the same time.
+  /// Queries these nodes concurrently, and returns the condition of each.
   ///
-  /// - Parameter results: `out/FLEET`.
-  public static func query(_ profiles: [Node], buildDirectory results: String, knownHosts: String)
-    async throws(HostError)
-    -> [Name: NodeCondition]
-  {
-    let nodes: [FleetNode] = profiles.map { FleetNode($0, buildDirectory: results) }
-    return try await FleetSnapshot(querying: nodes, knownHosts: knownHosts).answers.mapValues(
-      NodeCondition.init)
+  /// - Parameter buildDirectory: The fleet's build output, `out/FLEET`.
+  public static func query(
+    _ profiles: [Node], buildDirectory: String, knownHosts: String
+  ) async throws(HostError) -> [Name: NodeCondition] {
+    let nodes = profiles.map { FleetNode($0, buildDirectory: buildDirectory) }
+    let snapshot = try await FleetSnapshot(querying: nodes, knownHosts: knownHosts)
+    return snapshot.answers.mapValues(NodeCondition.init)
   }
 
+  /// Derives the condition from a node's answer or connection failure.
   private init(_ answer: FleetSnapshot.Answer) {
     switch answer {
     case .failure(.noHostKey): self = .unpinned
     case .failure(let failure): self = .unknown(reason: failure.message)
+    case .success(let answer) where answer.isRemoved: self = .removed
+    case .success(let answer) where answer.status?.release == nil: self = .withoutRelease
     case .success(let answer):
-      let units: [String] = answer.status?.broken ?? []
-      self =
-        answer.isRemoved
-        ? .removed
-        : answer.status?.release == nil ? .withoutRelease : units.isEmpty ? .ready : .broken(units: units)
+      let brokenUnits = answer.status?.broken ?? []
+      self = brokenUnits.isEmpty ? .ready : .broken(units: brokenUnits)
     }
-  }
-}
-
-extension FleetSnapshot {
-  /// Asks over connections of its own.
-  init(querying nodes: [FleetNode], knownHosts: String) async throws(HostError) {
-    let shell: NodeShell = try NodeShell(hosts: nodes.map(\.host), knownHosts: knownHosts)
-    await self.init(querying: nodes, shell: shell)
-    await shell.close()
   }
 }

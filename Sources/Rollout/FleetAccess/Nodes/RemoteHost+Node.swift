@@ -3,7 +3,7 @@ public import NodeConnections
 internal import SecretStore
 
 extension RemoteHost {
-  /// How ssh reaches a node, by its profile.
+  /// Creates the ssh destination that a node's profile describes.
   public init(_ node: Node) {
     self.init(
       node: node.name.value.description, destination: node.access.sshHost.value,
@@ -15,9 +15,10 @@ extension RemoteHost {
     aliases = HostKeyPins.Host(node).aliases
   }
 
-  /// How ssh reaches a node's host in a lab: by the node's name. A lab has neither the routers nor the jump hosts on the way.
+  /// Creates the ssh destination of a node in a lab. It uses the node's name, because a lab has neither the
+  /// routers nor the jump hosts of the real network.
   public init(inLab node: Node) {
-    let name: String = node.name.value.description
+    let name = node.name.value.description
     self.init(node: name, destination: name, user: node.access.user.value.description)
     aliases = HostKeyPins.Host(node).aliases
   }

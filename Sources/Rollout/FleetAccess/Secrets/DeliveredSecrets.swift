@@ -5,73 +5,79 @@ public import SecretStore
 
 /// The secrets and certificates of a node. They go from the store to the node through memory alone.
 public struct DeliveredSecrets: Sendable {
-  /// In order of path.
+  /// The files, sorted by path.
   public private(set) var files: [DeliveredFile]
-  /// `nil` until the files are read.
+  /// The contents of the store, or `nil` until the files are loaded.
   public private(set) var store: StoreContents?
-  /// `extra-files`, for what the build makes.
-  private let directory: String
+  /// The `extra-files` directory, which holds the files that the build creates.
+  private let extraFilesDirectory: String
 
-  init(_ node: Node, declared: [Name: SecretDeclaration], directory: String) {
-    self.directory = directory
-    let all =
+  /// Lists the files that a node's profile needs, without loading their contents.
+  init(_ node: Node, declaredSecrets: [Name: SecretDeclaration], extraFilesDirectory: String) {
+    self.extraFilesDirectory = extraFilesDirectory
+    let allFiles =
       node.builtSecrets.map { DeliveredFile(path: $0.description) }
-      + node.deliveries.map { DeliveredFile($0, of: node.name.value, declared: declared) }
-    var seen = Set<String>()
-    files = all.filter { seen.insert($0.path).inserted }.sorted { $0.path < $1.path }
+      + node.deliveries.map { DeliveredFile($0, of: node.name.value, declaredSecrets: declaredSecrets) }
+    var seenPaths: Set<String> = []
+    files = allFiles.filter { seenPaths.insert($0.path).inserted }.sorted { $0.path < $1.path }
   }
 
   public var paths: [String] { files.map(\.path) }
-  /// Paths of certificates, those of CAs included.
+  /// The paths of all certificates, including those of CAs.
   public var certificatePaths: [String] { files.filter(\.isCertificate).map(\.path) }
-  /// The files of the store that they are made of.
+  /// The files in the store from which the delivered files are made.
   public var sources: [SecretFile] { files.flatMap { $0.source?.files ?? [] } }
 
+  /// Returns the files that have one of these paths on the node.
   public func files(at paths: [String]) -> [DeliveredFile] {
     let paths = Set(paths)
     return files.filter { paths.contains($0.path) }
   }
 
-  /// What the profiles call the secrets at these paths.
+  /// Returns the names that the profiles use for the stored secrets at these paths.
   public func names(of paths: [String]) -> [String] { files(at: paths).filter { $0.stored != nil }.names }
 
-  /// Takes what the store has; the result says why a file cannot be made of that.
+  /// Loads the contents of each file from the store or the build's output. Files with a missing source are
+  /// skipped.
+  ///
+  /// - Returns: The last error in making a file from the store's values, or `nil` if there was none.
   public mutating func loadContents(from store: StoreContents) -> SecretError? {
     self.store = store
-    var failure: SecretError?
+    var lastError: SecretError?
     for (index, file) in files.enumerated() {
       if let source = file.source {
         guard source.files.allSatisfy({ store.values[$0] != nil }) else { continue }
         do throws(SecretError) { files[index].bytes = try source.read(through: store.read) } catch {
-          failure = error
+          lastError = error
         }
       } else {
-        files[index].bytes = try? HostFile.read(directory + file.path, limit: SecretFolder.limit)
+        files[index].bytes = try? HostFile.read(extraFilesDirectory + file.path, limit: SecretFolder.limit)
       }
     }
-    return failure
+    return lastError
   }
 
-  /// The file with the certificates of a CA.
+  /// Returns the file with the certificates of a CA, if the node gets one.
   public func file(ofAuthority name: Name) -> DeliveredFile? { files.first { $0.role == .authority(name) } }
 
-  /// Delivers other certificates for some CAs than the store has.
+  /// Replaces the contents that are delivered for some CAs. The store does not change.
   ///
-  /// - Parameter alone: Whether nothing else is delivered.
+  /// - Parameter removingOtherFiles: Whether to deliver only the replaced files.
   public mutating func overrideAuthorityFiles(
-    with certificates: [Name: [UInt8]], removingOtherFiles alone: Bool
+    with certificates: [Name: [UInt8]], removingOtherFiles: Bool
   ) {
     files = files.compactMap { file in
       guard case .authority(let name) = file.role, let bytes = certificates[name] else {
-        return alone ? nil : file
+        return removingOtherFiles ? nil : file
       }
-      var file: DeliveredFile = file
+      var file = file
       file.bytes = bytes
       return file
     }
   }
 
-  /// Whether the node has a host key that is not the store's. Other tools may decrypt their secrets with it.
+  /// Returns whether the node has a host key that differs from the store's. Such a key is kept, because
+  /// other tools may decrypt their secrets with it.
   public func keepsHostKey(given answer: NodeAnswer?) -> Bool {
     files.contains { file in
       file.role == .hostKey && file.stored?.isPrivate == true
@@ -79,21 +85,22 @@ public struct DeliveredSecrets: Sendable {
     }
   }
 
-  /// The files that a node should have of these.
+  /// Returns the files that the node should get, which exclude the host key if it keeps its own.
   public func expectedFiles(given answer: NodeAnswer?) -> [DeliveredFile] {
     keepsHostKey(given: answer) ? files.filter { $0.role != .hostKey } : files
   }
 
-  /// Files that neither the store nor the build has.
+  /// Returns the expected files that neither the store nor the build provides.
   public func missingFiles(given answer: NodeAnswer?) -> [DeliveredFile] {
     expectedFiles(given: answer).filter { file in
       file.source == nil ? file.bytes == nil : file.stored.flatMap { store?.missing.contains($0) } == true
     }
   }
 
-  /// Files that the node lacks, or has with another content.
+  /// Returns the paths of the loaded files that the node lacks, or has with other contents.
   public func changedPaths(given answer: NodeAnswer) -> [String] {
-    expectedFiles(given: answer).filter { $0.digest != nil && $0.digest != answer.secrets[$0.path] }.map(
-      \.path)
+    expectedFiles(given: answer)
+      .filter { $0.digest != nil && $0.digest != answer.secrets[$0.path] }
+      .map(\.path)
   }
 }

@@ -4,49 +4,37 @@ public import NodeConnections
 internal import RolloutPlanning
 internal import SecretStore
 
-extension NodeAnswer {
-  /// As it was last written; `nil` if it cannot be read.
-  public var recordedSecrets: SecretHistory? {
-    guard let record = kept.record else { return SecretHistory() }
-    return SecretHistory(text: record)
-  }
-
-  /// Where the node has a value, running or kept.
-  public func path(of mark: SecretHistory.Mark, in history: SecretHistory) -> String? {
-    kept.path(of: mark)
-      ?? history.files.first { path, file in
-        file.mark == mark && (secrets[path] ?? kept.files[path]).map(history.mark(digest:)) == mark
-      }?.key
-  }
-}
-
-/// Reads and writes the history that a node has of its secrets.
+/// Interprets the history that a node keeps of its secrets.
 extension FleetNode {
-  /// The node's record, brought up to date with its files; `nil` if it cannot be read.
+  /// Returns the node's secret history, updated to match the files that the node has. Returns `nil` if its
+  /// record cannot be parsed.
   public func secretHistory(from answer: NodeAnswer) -> SecretHistory? {
     guard var history = answer.recordedSecrets else { return nil }
-    var found: [String: SecretHistory.File] = [:]
+    var actualFiles: [String: SecretHistory.File] = [:]
     for (path, digest) in answer.kept.files {
-      found[path] = .init(mark: history.mark(digest: digest), key: path)
+      actualFiles[path] = .init(mark: history.mark(digest: digest), key: path)
     }
     for file in secrets.files {
       if let key = file.historyKey { history.identifyFile(at: file.path, as: key) }
-      found[file.path] = answer.secrets[file.path].map {
+      actualFiles[file.path] = answer.secrets[file.path].map {
         .init(mark: history.mark(digest: $0), key: file.historyKey)
       }
     }
     let status = answer.status
     history.reconcile(
-      with: found, isFinal: status?.unconfirmed == nil && status?.isInterrupted != true && !answer.isBusy,
+      with: actualFiles,
+      isFinal: status?.unconfirmed == nil && status?.isInterrupted != true && !answer.isBusy,
       hasLeftovers: system.isWholeSystem)
-    let keys: Set<SecretHistory.Key> = Set(secrets.files.compactMap(\.historyKey))
-    for key in history.activeKeys.subtracting(keys).sorted() {
-      if let new = renamedKey(for: key), keys.contains(new) { history.copyEntry(from: key, to: new) }
+    let declaredKeys = Set(secrets.files.compactMap(\.historyKey))
+    for key in history.activeKeys.subtracting(declaredKeys).sorted() {
+      if let newKey = renamedKey(for: key), declaredKeys.contains(newKey) {
+        history.copyEntry(from: key, to: newKey)
+      }
     }
     return history
   }
 
-  /// Says if the node's record cannot be read.
+  /// Reports an error if the node's secret history cannot be parsed.
   public func secretHistoryFindings(for answer: NodeAnswer) -> Report {
     guard answer.recordedSecrets == nil else { return Report() }
     return finding(
@@ -56,27 +44,33 @@ extension FleetNode {
     )
   }
 
-  /// The declared secrets that its services read, by `SERVICE/CREDENTIAL`. That name stays when the store's changes.
+  /// The declared secrets that the node's services read, keyed by `SERVICE/CREDENTIAL`. That key stays the
+  /// same when a secret is renamed in the store.
   public var secretsByCredential: [String: DeliveredFile] {
-    let files: [String: DeliveredFile] = Dictionary(secrets.files.map { ($0.path, $0) }) { first, _ in first }
-    return profile.services.reduce(into: [:]) { found, service in
-      for (name, path) in service.secretReadings where files[path.description]?.declaration != nil {
-        found["\(service.name.value)/\(name)"] = files[path.description]
+    let filesByPath = Dictionary(secrets.files.map { ($0.path, $0) }) { first, _ in first }
+    var files: [String: DeliveredFile] = [:]
+    for service in profile.services {
+      for (credential, path) in service.secretReadings {
+        guard let file = filesByPath[path.description], file.declaration != nil else { continue }
+        files["\(service.name.value)/\(credential)"] = file
       }
     }
+    return files
   }
 
-  /// The other secrets that services have read where they are to read a file, by its path.
+  /// Finds the credentials that the profile switches to a different secret. Returns the keys of the secrets
+  /// that they used before, by the path of the new file.
   public func replacedSecretKeys(given answer: NodeAnswer?) -> [String: Set<SecretHistory.Key>] {
-    let former: [String: String] = answer?.history.readings ?? [:]
-    return secretsByCredential.reduce(into: [:]) { found, reading in
-      if let key = former[reading.key], key != reading.value.historyKey {
-        found[reading.value.path, default: []].insert(key)
-      }
+    let previousKeys = answer?.history.readings ?? [:]
+    var replacedKeys: [String: Set<SecretHistory.Key>] = [:]
+    for (credential, file) in secretsByCredential {
+      guard let previousKey = previousKeys[credential], previousKey != file.historyKey else { continue }
+      replacedKeys[file.path, default: []].insert(previousKey)
     }
+    return replacedKeys
   }
 
-  /// What the store calls a secret that `secrets rename` has renamed.
+  /// Returns the new key of a secret that `secrets rename` has renamed, or `nil` for any other secret.
   public func renamedKey(for key: SecretHistory.Key) -> SecretHistory.Key? {
     guard let file = SecretFile(key), let name = file.secret else { return nil }
     return secrets.store?.directory.newName(of: name).map { file.of(secret: $0).path }

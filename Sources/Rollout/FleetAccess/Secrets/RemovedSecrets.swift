@@ -3,57 +3,66 @@ public import FleetModel
 public import NodeConnections
 public import SecretStore
 
-/// What a node still has of the secrets that `secrets remove` has taken out of the store. A profile that lacks a secret deletes
-/// nothing: it may be an old one.
+/// The secrets that `secrets remove` has taken out of the store, but that a node still has.
+///
+/// A secret that is merely absent from the profile is not deleted, because the profile may be an old one.
 public struct RemovedSecrets: Sendable {
   private let keys: [SecretHistory.Key]
-  /// Those of them that neither the active release nor a kept one needs.
+  /// The removed secrets that neither the active release nor a kept one needs.
   public let deletableKeys: [SecretHistory.Key]
-  /// On NixOS, files stay when their system goes.
+  /// The paths of the deletable secrets on NixOS, where files stay after their system is deleted.
   public let leftoverPaths: [String]
 
+  /// Finds the removed secrets that a node still has, and decides which of them can be deleted.
   public init(on node: FleetNode, answer: NodeAnswer, store: SecretFolder) {
-    let history: SecretHistory = node.secretHistory(from: answer) ?? SecretHistory()
-    let declared: Set<SecretHistory.Key> = Set(node.secrets.files.compactMap(\.historyKey))
-    keys = history.entries.keys.filter { !declared.contains($0) && store.hasRemoved($0) }.sorted()
-    let releases: [String] =
-      node.system.isWholeSystem
-      ? ((answer.status?.keptSystems ?? []) + [answer.status?.release].compactMap(\.self)).map(\.digest)
-      : answer.kept.bundles
+    let history = node.secretHistory(from: answer) ?? SecretHistory()
+    let declaredKeys = Set(node.secrets.files.compactMap(\.historyKey))
+    keys = history.entries.keys.filter { !declaredKeys.contains($0) && store.hasRemoved($0) }.sorted()
     guard !keys.isEmpty, answer.status?.unconfirmed == nil,
-      let needed = answer.history.secretFiles(ofReleases: releases)
+      let neededFiles = answer.history.secretFiles(ofReleases: Self.releaseDigests(on: node, answer: answer))
     else {
-      (deletableKeys, leftoverPaths) = ([], [])
+      deletableKeys = []
+      leftoverPaths = []
       return
     }
-    let wanted: Set<String> = Set(needed.values.joined())
-    let due: [SecretHistory.Key] = keys.filter {
-      !history.activeKeys.contains($0) && wanted.isDisjoint(with: Self.names(of: [$0]))
+    let neededNames = Set(neededFiles.values.joined())
+    deletableKeys = keys.filter { key in
+      !history.activeKeys.contains(key) && neededNames.isDisjoint(with: Self.names(of: [key]))
     }
-    let names: Set<String> = Set(Self.names(of: due))
-    let paths: Set<String> = Set(
-      answer.history.changes.flatMap { $0.secretFiles.filter { !names.isDisjoint(with: $0.value) }.keys })
-    self.deletableKeys = due
-    leftoverPaths =
-      node.system.isWholeSystem ? paths.subtracting(Array(needed.keys) + node.secrets.paths).sorted() : []
+    let deletableNames = Set(Self.names(of: deletableKeys))
+    let deliveredPaths = answer.history.changes.flatMap { change in
+      change.secretFiles.filter { !deletableNames.isDisjoint(with: $0.value) }.keys
+    }
+    let neededPaths = Array(neededFiles.keys) + node.secrets.paths
+    leftoverPaths = node.system.isWholeSystem ? Set(deliveredPaths).subtracting(neededPaths).sorted() : []
+  }
+
+  /// Returns the digests of the active and kept releases on a node.
+  private static func releaseDigests(on node: FleetNode, answer: NodeAnswer) -> [String] {
+    guard node.system.isWholeSystem else { return answer.kept.bundles }
+    var systems = answer.status?.keptSystems ?? []
+    if let activeSystem = answer.status?.release { systems.append(activeSystem) }
+    return systems.map(\.digest)
   }
 
   public var isEmpty: Bool { keys.isEmpty }
   public var deletableNames: [String] { Self.names(of: deletableKeys) }
+  /// The names of the removed secrets that cannot be deleted yet.
   public var retainedNames: [String] { Self.names(of: keys.filter { !deletableKeys.contains($0) }) }
 
+  /// Returns the distinct names of the secrets with these keys, sorted.
   private static func names(of keys: [SecretHistory.Key]) -> [String] {
     Set(keys.compactMap { SecretFile($0)?.secret?.description }).sorted()
   }
 
   /// Returns the removed secrets of each node that still has any.
-  public static func find(on nodes: [FleetNode], snapshot: FleetSnapshot, store: SecretFolder) -> [Name:
-    RemovedSecrets]
-  {
-    nodes.reduce(into: [:]) { found, node in
+  public static func find(
+    on nodes: [FleetNode], snapshot: FleetSnapshot, store: SecretFolder
+  ) -> [Name: RemovedSecrets] {
+    nodes.reduce(into: [:]) { secretsByNode, node in
       guard let answer = snapshot[node.name], !node.identityFindings(for: answer).hasErrors else { return }
       let removed = RemovedSecrets(on: node, answer: answer, store: store)
-      if !removed.isEmpty { found[node.name] = removed }
+      if !removed.isEmpty { secretsByNode[node.name] = removed }
     }
   }
 }

@@ -3,15 +3,15 @@ internal import FleetModel
 internal import NodeConnections
 internal import NodeUnits
 
-/// NixOS: a release is a whole system, which Nix builds from the fleet's flake.
+/// A NixOS installation, whose releases are whole systems that Nix builds from the fleet's flake.
 struct NixOSSystem: NodeSystem {
-  /// Otherwise the flake is the user's, and the node gets nothing but its system.
+  /// Whether imagegen generates the flake. With the user's own flake, the node gets only its system.
   let isGenerated: Bool
   var compatibility: Compatibility = .unversioned
   var needsInstaller: Bool { isGenerated }
-  let output = Output.nixos
-  let unknownReleaseName = "the flake's system"
-  let isWholeSystem = true
+  let output: Output = .nixos
+  let unknownReleaseName: String = "the flake's system"
+  let isWholeSystem: Bool = true
   let releaseDirectories: [String] = ["/nix/store", "/nix/var", "/boot", "/var/lib/imagegen"]
   let isDescribedByScripts: Bool = true
   var mayUseStandardPort: Bool { isGenerated }
@@ -20,42 +20,52 @@ struct NixOSSystem: NodeSystem {
     "format and mount its ESP, and run `/run/current-system/bin/switch-to-configuration boot` with "
     + "NIXOS_INSTALL_BOOTLOADER=1 once the profile names the new disk and is deployed"
 
+  /// Returns advice on how to add a sudoers line to the NixOS configuration.
   func sudoHelp(adding line: String) -> String {
     "add `\(line)` to `security.sudo.extraConfig` in its NixOS configuration, and switch to that once with nixos-rebuild"
   }
 
+  /// Returns the node's administrators, to whom the system grants a login.
   func grantedLogins(of node: Node) -> [Admin] { node.access.admins }
 
-  /// A task runs on the system that the node has now. One that an earlier version generated has no links to programs, and
-  /// its before-update task would prevent the update that brings them.
+  /// Returns the arguments that make run-task.sh set up directories, links and the PATH for a task.
+  ///
+  /// A task runs on the node's current system. A system that an earlier version generated has no links to
+  /// programs, so its before-update task would fail and prevent the update that adds them.
   func taskSetupArguments(for service: Service) -> [String] {
     // Tasks that were written for Debian count on its directory for backups.
-    var words: [String] = ["--directory", "/var/backups"]
+    var arguments = ["--directory", "/var/backups"]
     if service.isGenerated, compatibility.includes(.interpretersFromPath),
       let unit = service.startedUnits.first
     {
-      words += ["--path-of", unit]
+      arguments += ["--path-of", unit]
     }
     for program in service.programs {
       if let package = program.treePackage, let prefix = program.treePrefix {
-        words += ["--tree", package, Program.profilePath(program.executable.value), prefix + "/bin"]
+        arguments += ["--tree", package, Program.profilePath(program.executable.value), prefix + "/bin"]
       }
-      words += program.linksOnNixOS.flatMap {
+      arguments += program.linksOnNixOS.flatMap {
         ["--link", program.runningPath(of: $0.name), $0.path.description]
       }
     }
-    return words
+    return arguments
   }
 
+  /// Returns the advice to upgrade packages by pinning new versions and deploying them.
   func upgradeHelp(for node: Name, suggestions: CommandSuggestions) -> String {
     "run `\(suggestions.command(.pin))`, then `\(suggestions.command(.deploy))`"
   }
 
+  /// Returns whether the machine that answered runs NixOS.
   func runs(on answer: NodeAnswer) -> Bool { answer.systemID == KnownSystem.nixos.id }
+
   var wrongMachineHelp: String {
     "check access: {ssh: …} and the node's addresses; \(isGenerated ? "`\(imagegen: .install)`" : "nixos-anywhere") installs NixOS"
   }
+
+  /// Returns the advice to reboot after a failed rollback.
   func failedRollbackHelp(suggestions: CommandSuggestions) -> String { "reboot the node" }
 
+  /// Returns `nil`, because a NixOS release comes from Nix and not from the build directory.
   func loadRelease(in directory: String) -> BuiltRelease? { nil }
 }

@@ -2,11 +2,11 @@ internal import Diagnostics
 public import FleetModel
 public import NodeConnections
 
-/// What differs between the kinds of system that take releases.
+/// The behaviour that differs between the kinds of operating system that receive releases.
 public protocol NodeSystem: Sendable {
   /// The output of `build` that is the node's release.
   var output: Output { get }
-  /// What the plan calls a release that it has not seen.
+  /// The name that a plan shows for a release that has not been built or evaluated.
   var unknownReleaseName: String { get }
   /// Whether a release may bring another kernel, and change any unit of the machine.
   var isWholeSystem: Bool { get }
@@ -17,34 +17,35 @@ public protocol NodeSystem: Sendable {
 
   /// Whether the node is asked for its Nix system, and scripts probe its services in place of the installer.
   var isDescribedByScripts: Bool { get }
-  /// Whether the node may still have sshd on port 22, as a system gets the profile's port only with a release.
+  /// Whether the node may still have sshd on port 22, as a system gets the profile's port only with a
+  /// release.
   var mayUseStandardPort: Bool { get }
-  /// The logins that a release grants whatever the machine has.
+  /// Returns the logins that a release grants, regardless of those that the machine already has.
   func grantedLogins(of node: Node) -> [Admin]
-  /// Words for the script that runs a task, by which it prepares the node.
+  /// Returns the arguments that make run-task.sh prepare the node for a task of this service.
   func taskSetupArguments(for service: Service) -> [String]
-  /// What to do about a node whose packages `upgrade` cannot upgrade.
+  /// Returns advice for a node whose packages `upgrade` cannot upgrade.
   func upgradeHelp(for node: Name, suggestions: CommandSuggestions) -> String
-  /// How an operator gives sudo another line.
+  /// Returns advice on how to add a line to the node's sudo configuration.
   func sudoHelp(adding line: String) -> String
-  /// How an operator makes a new disk bootable by hand.
+  /// The advice on how to make a new disk bootable by hand.
   var bootLoaderHelp: String { get }
-  /// Why `disk replace` cannot mend the node's mdraid arrays; `nil` if it can.
+  /// The reason why `disk replace` cannot repair the node's mdraid arrays, or `nil` if it can.
   var arrayRepairLimitation: String? { get }
 
-  /// Whether a machine runs this kind of system.
+  /// Returns whether the machine that answered runs this kind of system.
   func runs(on answer: NodeAnswer) -> Bool
-  /// What to do about a machine that is not the node.
+  /// The advice for a machine that turns out not to be the node.
   var wrongMachineHelp: String { get }
-  /// What to do about a node that could not go back.
+  /// Returns advice for a node whose rollback has failed.
   func failedRollbackHelp(suggestions: CommandSuggestions) -> String
 
-  /// The release in a node's directory of `out/FLEET`, if `build` writes it there.
+  /// Reads the release from a node's directory in `out/FLEET`. Returns `nil` if `build` wrote none there.
   func loadRelease(in directory: String) -> BuiltRelease?
 }
 
 extension Node {
-  /// How it takes releases.
+  /// The kind of system that the node runs, which decides how it receives releases.
   public var nodeSystem: any NodeSystem {
     target.isNixOS
       ? NixOSSystem(isGenerated: ownConfiguration == nil, compatibility: compatibility) : BundleSystem()
