@@ -1,5 +1,5 @@
-public import FleetAccess
 public import Diagnostics
+public import FleetAccess
 internal import FleetModel
 internal import Host
 
@@ -42,7 +42,8 @@ public struct Deployer: Sendable {
     return try await executor.run()
   }
 
-  /// Marks a stopped rollout as complete if this empty plan shows that the nodes have finished it by themselves.
+  /// Marks a stopped rollout as complete if this empty plan shows that the nodes have finished it by
+  /// themselves.
   public func completeStoppedRollout(given plan: DeploymentPlan) throws {
     guard plan.updatesAllNodes(of: fleet.model), var record = plan.previousRollout, !record.isComplete else {
       return
@@ -51,7 +52,8 @@ public struct Deployer: Sendable {
     try record.write(to: fleet.recordDirectory)
   }
 
-  /// Claims the run's name and returns the context for changing nodes. From here on, Ctrl-C ends the run only between steps.
+  /// Claims the run's name and returns the context for changing nodes. From here on, Ctrl-C ends the run only
+  /// between steps.
   func beginRun(options: DeploymentOptions, progress: ProgressLog) throws -> ExecutionContext {
     try runName.claim()
     try HostFolder(fleet.recordDirectory).replace(".gitignore", with: Array("*\n".utf8), mode: 0o644)

@@ -1,6 +1,6 @@
-public import FleetAccess
 internal import Bundles
 internal import Diagnostics
+public import FleetAccess
 public import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
@@ -43,52 +43,59 @@ public struct DeploymentOptions: Sendable {
   public var nodes: Set<Name> = []
   /// The node that changes first.
   public var canary: Name?
-  /// Groups that may lose their majority.
+  /// The quorum groups that may lose their majority.
   public var interruptibleGroups: Set<Name> = []
   /// The interruptible groups whose voters all change in one step.
   public var simultaneousGroups: Set<Name> = []
-  /// Nodes that are left out.
+  /// The nodes that `--without` leaves out.
   public var excludedNodes: Set<Name> = []
-  /// How many nodes of one service restart together; `nil` for a third.
+  /// The number of nodes of one service that restart together, or `nil` for a third.
   public var atOnce: AtOnce?
   /// The number of parallel jobs on the operator's machine. It does not affect the steps.
   public var jobs: Int = 1
-  /// Creates the default options.
+  /// The options that say which secrets may change or be restored.
   public var secrets: SecretOptions = .init()
   /// The codes of waived rules: the installer's, and any of `toolRules`.
   public var skippedRules: [String] = []
-  /// Entries of `keep` whose lines become the profile's.
+  /// The entries of `keep` whose lines on the nodes are replaced with those of the profile.
   public var overwrittenLinePrefixes: [String] = []
   /// The way in which nodes that lack their data proceed.
   private(set) var dataChoice: DataChoice?
-  /// The data directories whose files make way for a restore.
+  /// The data directories whose files are moved aside before a restore.
   public var directoriesToSetAside: [String] = []
   /// Whether nodes take a release although they have run a later one.
   public var allowsDowngrade: Bool = false
-  /// Units that may fail under the new release.
+  /// The units that may fail under the new release.
   public var allowedFailures: Set<String> = []
   public var rebootPolicy: RebootPolicy = .never
-  /// Seconds after its switch in which a node must be ready and reached; `nil` for what its services may need.
+  /// The seconds after its switch in which a node must be ready and reachable. If it is `nil`, the timeout
+  /// follows from the start times of the node's services.
   public var confirmWithin: Int?
 
   /// The code that waives `validate` for services that a node does not run yet.
   public static let validationRule: String = StackRules.invalid.code.description
-  /// The code with which nodes switch without twins.
+  /// The code with which nodes switch without trial instances.
   public static let trialInstanceRule: String = StackRules.failedTwin.code.description
   /// The waivable rules that the tool checks, and that the installer does not know.
   public static let toolRules: [String] = [validationRule, trialInstanceRule]
 
-  /// Makes the default choices.
+  /// The bounds of the default confirmation timeout, in seconds.
+  private static let defaultTimeoutRange: ClosedRange<Int> = 120...86_400
+  /// The seconds that the default confirmation timeout adds to a node's start time.
+  private static let startMargin: Int = 30
+
+  /// Creates the default options.
   public init() {}
 
-  /// Sets `data` from `--restore` or `--start-empty`, whichever was given.
+  /// Sets `dataChoice` from `--restore` or `--start-empty`, whichever was given.
   public mutating func selectDataChoice(where isGiven: (_ option: String) -> Bool) {
     dataChoice = DataChoice.allCases.first { isGiven($0.rawValue) }
   }
 
   /// Returns the seconds in which a node must be ready and reachable after its switch.
   func confirmationTimeout(for node: FleetNode) -> Int {
-    confirmWithin ?? min(max(120, node.startSeconds + 30), 86_400)
+    let range = Self.defaultTimeoutRange
+    return confirmWithin ?? min(max(range.lowerBound, node.startSeconds + Self.startMargin), range.upperBound)
   }
 
   /// Returns the values of `--overwrite-kept` that apply to this node's files.
@@ -100,27 +107,29 @@ public struct DeploymentOptions: Sendable {
 
   /// Returns the arguments that pass the operator's waivers and data options to the installer.
   func installerArguments(for step: DeploymentStep) -> [String] {
-    let sequence = allowsDowngrade && step.action == .install ? step.targetRelease?.sequence : nil
-    let lines = step.action == .install ? overwrittenLinePrefixes(for: step.node) : []
-    let dataOptions =
-      step.copiedDataDirectories.map { "--adopt=" + $0 } + (dataChoice.map { ["--" + $0.rawValue] } ?? [])
-    let setAside = directoriesToSetAside.map { "--set-aside=" + $0 }
-    return (step.action == .install ? dataOptions + setAside : [])
-      + skippedRules.filter { !Self.toolRules.contains($0) }.flatMap { ["--skip", $0] }
-      + lines.map { "--overwrite-kept=" + $0 }
-      + (sequence.map { ["--allow-downgrade", "\($0)"] } ?? [])
+    let skipArguments = skippedRules.filter { !Self.toolRules.contains($0) }.flatMap { ["--skip", $0] }
+    guard step.action == .install else { return skipArguments }
+    var arguments = step.copiedDataDirectories.map { "--adopt=" + $0 }
+    if let dataChoice { arguments.append("--" + dataChoice.rawValue) }
+    arguments += directoriesToSetAside.map { "--set-aside=" + $0 }
+    arguments += skipArguments
+    arguments += overwrittenLinePrefixes(for: step.node).map { "--overwrite-kept=" + $0 }
+    if allowsDowngrade, let sequence = step.targetRelease?.sequence {
+      arguments += ["--allow-downgrade", "\(sequence)"]
+    }
+    return arguments
   }
 
   /// Returns the options that decide the order of the nodes.
-  func orderingOptions(groupSizes sizes: [Name: Int]) -> RolloutPlan.Choices {
-    var order = RolloutPlan.Choices()
-    order.canary = canary
-    order.interrupted = interruptibleGroups
-    order.atOnce = atOnce
-    order.sizes = sizes
-    order.together = simultaneousGroups
-    order.without = excludedNodes
-    return order
+  func orderingOptions(groupSizes: [Name: Int]) -> RolloutPlan.Choices {
+    var ordering = RolloutPlan.Choices()
+    ordering.canary = canary
+    ordering.interrupted = interruptibleGroups
+    ordering.atOnce = atOnce
+    ordering.sizes = groupSizes
+    ordering.together = simultaneousGroups
+    ordering.without = excludedNodes
+    return ordering
   }
 
   /// Whether the nodes get the current secrets.
@@ -133,12 +142,12 @@ public struct DeploymentOptions: Sendable {
       notes.append("--canary \(canary) has no effect, as that node is not among the chosen ones")
     }
     for secret in secrets.restored.sorted() where fleet.model.secrets[secret]?.scope.value == .fleet {
-      let others = fleet.nodes.filter { node in
+      let unselectedNodes = fleet.nodes.filter { node in
         !nodes.contains(node.name) && node.secrets.files.contains { $0.declaration?.name == secret }
       }.map(\.name)
-      guard !others.isEmpty else { continue }
+      guard !unselectedNodes.isEmpty else { continue }
       notes.append(
-        "\(secret) is shared, and keeps today's value on \(others.abridged); restore it there too before the next deploy"
+        "\(secret) is shared, and keeps today's value on \(unselectedNodes.abridged); restore it there too before the next deploy"
       )
     }
     return notes

@@ -1,11 +1,11 @@
-internal import FleetAccess
 internal import Bundles
 internal import Diagnostics
+internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
 
-/// What speaks against activating the NixOS systems of a plan.
+/// Checks that the NixOS systems of a plan can be activated.
 struct ActivationCheck {
   let plan: DeploymentPlan
   let suggestions: CommandSuggestions
@@ -17,6 +17,8 @@ struct ActivationCheck {
     }
   }
 
+  /// Reports the first problem with activating a system: an unconfirmed boot, a missing unit, an inhibitor,
+  /// or a failed dry run.
   private func activationFindings(of step: DeploymentStep) -> Report {
     let node = step.node
     if step.changesSystem, let status = step.answer?.status, status.isOnTrial {
@@ -26,27 +28,30 @@ struct ActivationCheck {
           "wait until it has rebooted into the previous one in \(status.unconfirmed ?? 0) s, then run `\(suggestions.retry)`"
       )
     }
-    guard let system = step.systemPreview else { return Report() }
-    guard system.missingUnits.isEmpty else {
+    guard let preview = step.systemPreview else { return Report() }
+    guard preview.missingUnits.isEmpty else {
       return node.finding(
-        ActivationRules.missingUnit, message: "would run a system without \(system.missingUnits.abridged())",
+        ActivationRules.missingUnit, message: "would run a system without \(preview.missingUnits.abridged())",
         help: "correct `existing-unit`, or enable the service in the node's NixOS configuration")
     }
     guard !step.isTrialBoot else { return Report() }
-    guard system.inhibitors.isEmpty else {
+    guard preview.inhibitors.isEmpty else {
       return node.finding(
-        ActivationRules.inhibited, message: "cannot switch while it runs: \(system.inhibitors.abridged())",
+        ActivationRules.inhibited, message: "cannot switch while it runs: \(preview.inhibitors.abridged())",
         help: "run `\(suggestions.removingOption("reboot").retry) --reboot needed`")
     }
-    guard system.activation == nil else { return Report() }
+    guard preview.activation == nil else { return Report() }
     var finding = Diagnostic(
       ActivationRules.dryRun, "\(node.name) cannot tell what its new system restarts", at: nil,
       help: "fix the cause; if a check asks for a reboot, use --reboot always", node: node.name.description)
-    finding.quotation = system.said.map(terminalSafe)
+    finding.quotation = preview.said.map(terminalSafe)
     return Report(finding)
   }
 
-  /// A check of an existing unit may be wrong, or made for the next system. Its node may then well be a working voter.
+  /// Reports an existing unit that runs but fails its health check. It is an error if a group may need the
+  /// node's vote.
+  ///
+  /// The check may be wrong, or written for the next system, so the node may still be a working voter.
   private func healthCheckFindings(of node: FleetNode) -> Report {
     guard let snapshot = plan.snapshot, let status = snapshot[node.name]?.status,
       let service = status.services.first(where: { status.doubted.contains($0.unit) })
@@ -57,12 +62,12 @@ struct ActivationCheck {
     where snapshot.serviceState(of: group, on: node) == .doubtful
       && !plan.options.interruptibleGroups.contains(group.name.value)
     {
-      // Voters that are down, and change, come first.
-      let others = plan.nodes.count { voter in
+      // A voter that is down counts if it has a step, because it is repaired first.
+      let otherVoterCount = plan.nodes.count { voter in
         voter.name != node.name && group.voters.contains { $0.value == voter.name }
           && (snapshot.serviceState(of: group, on: voter) != .down || plan.steps[voter.name] != nil)
       }
-      guard others < group.majority else { continue }
+      guard otherVoterCount < group.majority else { continue }
       return node.finding(
         RolloutRules.majority, message: "\(message); group \(group.name.value) may not be able to spare it",
         help:

@@ -1,5 +1,5 @@
-internal import FleetAccess
 internal import Diagnostics
+internal import FleetAccess
 internal import FleetModel
 internal import RolloutPlanning
 
@@ -31,13 +31,13 @@ struct AvailabilityCheck {
   /// The findings about services whose only serving node would restart.
   var lastNodeFindings: Report {
     plan.schedule.lastNodes.reduce(into: Report()) { report, last in
-      let isLeftOut = last.others.allSatisfy(plan.options.excludedNodes.contains)
+      let areOthersExcluded = last.others.allSatisfy(plan.options.excludedNodes.contains)
       let others = last.others.map(\.description).abridged()
       report.add(
         Diagnostic(
           RolloutRules.lastNode,
           "\(last.node) restarts service \(last.service), and is its only node "
-            + (isLeftOut ? "without \(others)" : "that serves: not \(others)"),
+            + (areOthersExcluded ? "without \(others)" : "that serves: not \(others)"),
           at: nil, help: "repair or deploy \(others) first, unless the service may be down meanwhile",
           node: last.node.description))
     }
@@ -45,8 +45,8 @@ struct AvailabilityCheck {
 
   /// Reports groups that would lose their majority.
   ///
-  /// It reports nothing if `earlierFindings` has an access error. Such a node is not down, so the voters can be
-  /// counted only once the error is fixed.
+  /// It reports nothing if `earlierFindings` has an access error. Such a node is not down, so the voters can
+  /// be counted only once the error is fixed.
   func quorumFindings(after earlierFindings: Report) -> Report {
     let accessErrors = [
       RolloutRules.hostKey, RolloutRules.otherHostKey, RolloutRules.noAccess, HostRules.unreadable,
@@ -63,37 +63,39 @@ struct AvailabilityCheck {
 
   /// Returns the message and the help for a group that has too few voters.
   private func explanation(of shortfall: RolloutPlan.Refusal) -> (message: String, help: String) {
-    let down = shortfall.down.listed
+    let downVoters = shortfall.down.listed
     let verb = shortfall.down.count == 1 ? "is" : "are"
-    let need = "group \(shortfall.group) needs \(shortfall.majority) of \(shortfall.size) voters"
-    let repair =
-      "repair \(down), then run `\(suggestions.includingNodes(shortfall.down.map(\.description)).retry)`"
-    return if shortfall.kind == .start {
-      (
-        "\(need) to start, and \(down) \(verb) missing",
-        "run `\(suggestions.removingOption("without").command(.deploy))` to start them together"
-      )
-    } else if shortfall.kind == .grow, !down.isEmpty {
-      (
-        "\(need) while \(shortfall.node) joins: \(down) \(verb) down",
-        repair
-      )
-    } else if shortfall.unnamed > 0 {
-      (
-        "\(need), as its nodes count \(shortfall.unnamed) more than the profile names",
-        "restore their profiles and run `\(suggestions.removeCommand(for: "NODE"))` for each; if they have left "
-          + "the cluster, run `\(suggestions.retry) --interrupt \(shortfall.group)`"
-      )
-    } else if down.isEmpty {
-      (
-        "\(need) and cannot spare \(shortfall.node)",
-        "run `\(suggestions.retry) --interrupt \(shortfall.group)` to accept the interruption"
-      )
-    } else {
-      (
-        "\(need) and cannot spare \(shortfall.node): \(down) \(verb) down",
-        repair
+    let requirement = "group \(shortfall.group) needs \(shortfall.majority) of \(shortfall.size) voters"
+    let repairHelp =
+      "repair \(downVoters), then run `\(suggestions.includingNodes(shortfall.down.map(\.description)).retry)`"
+    if shortfall.kind == .start {
+      return (
+        message: "\(requirement) to start, and \(downVoters) \(verb) missing",
+        help: "run `\(suggestions.removingOption("without").command(.deploy))` to start them together"
       )
     }
+    if shortfall.kind == .grow, !downVoters.isEmpty {
+      return (
+        message: "\(requirement) while \(shortfall.node) joins: \(downVoters) \(verb) down", help: repairHelp
+      )
+    }
+    if shortfall.unnamed > 0 {
+      return (
+        message: "\(requirement), as its nodes count \(shortfall.unnamed) more than the profile names",
+        help:
+          "restore their profiles and run `\(suggestions.removeCommand(for: "NODE"))` for each; if they have left "
+          + "the cluster, run `\(suggestions.retry) --interrupt \(shortfall.group)`"
+      )
+    }
+    if downVoters.isEmpty {
+      return (
+        message: "\(requirement) and cannot spare \(shortfall.node)",
+        help: "run `\(suggestions.retry) --interrupt \(shortfall.group)` to accept the interruption"
+      )
+    }
+    return (
+      message: "\(requirement) and cannot spare \(shortfall.node): \(downVoters) \(verb) down",
+      help: repairHelp
+    )
   }
 }

@@ -1,6 +1,6 @@
-internal import FleetAccess
 internal import Bundles
 internal import Diagnostics
+internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
@@ -20,10 +20,10 @@ struct NodeCheck {
       if let answer { report.merge(hostFindings(of: node, answer: answer)) }
       if let step = plan.steps[node.name] {
         report.merge(findings(of: step))
-      } else if let broken = answer?.status?.broken.first {
+      } else if let brokenUnit = answer?.status?.broken.first {
         report.merge(
           node.finding(
-            RolloutRules.unhealthy, message: "needs no change, but \(broken) is not ready",
+            RolloutRules.unhealthy, message: "needs no change, but \(brokenUnit) is not ready",
             help: "run `\(suggestions.command(.status))`", severity: .warning))
       }
     }
@@ -74,9 +74,9 @@ struct NodeCheck {
     case .failure(let failure):
       // A voter that is left out only counts as down.
       let isUnpinned = failure == .noHostKey && plan.options.excludedNodes.contains(node.name)
-      return !plan.options.nodes.contains(node.name)
-        && (failure.isSilence || failure.fault != nil || isUnpinned)
-        ? Report() : node.finding(for: failure, suggestions: suggestions)
+      let countsAsDown = failure.isSilence || failure.fault != nil || isUnpinned
+      if countsAsDown, !plan.options.nodes.contains(node.name) { return Report() }
+      return node.finding(for: failure, suggestions: suggestions)
     case .success(let answer):
       return node.leaseFindings(for: answer, run: runName, suggestions: suggestions)
         ?? node.identityFindings(for: answer)
@@ -127,7 +127,7 @@ struct NodeCheck {
     }
     // The plan counts the voters itself, and knows which of them it repairs first. A bare machine gets its name later.
     var ignoredRules: [NodeRule?] = [.quorum, .edit] + (step.currentRelease == nil ? [.node] : [])
-    // The step that comes first confirms what it has left unconfirmed itself.
+    // The key handover runs first, and confirms any release that it has left unconfirmed.
     if plan.keyHandover.nodesAwaitingTrust.contains(node.name) { ignoredRules.append(.unconfirmed) }
     for error in step.bundlePreview?.refusals ?? [] where !ignoredRules.contains(error.rule) {
       report.merge(
@@ -155,7 +155,7 @@ struct NodeCheck {
     let isForming =
       plan.previousRollout?.isComplete == false
       && plan.previousRollout?.nodes.allSatisfy { $0.previousDigest == nil } == true
-    let isUnfinished =
+    let isFoundingMember =
       (isForming && plan.previousRollout?[node.name] != nil || plan.snapshot?.isFounder(node) == true)
       && step.answer?.isRemoved == false
     guard step.isFirstRelease, step.action == .install else { return Report() }
@@ -163,7 +163,7 @@ struct NodeCheck {
       let isRunning = group.voters.contains {
         $0.value != node.name && plan.snapshot?[$0.value]?.isSetUp == true
       }
-      if isRunning, !node.joinsCluster, !isUnfinished {
+      if isRunning, !node.joinsCluster, !isFoundingMember {
         return node.finding(
           RolloutRules.secondCluster,
           message: "would bootstrap \(group.name.value), which is already running",

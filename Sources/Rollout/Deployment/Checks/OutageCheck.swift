@@ -1,5 +1,5 @@
-public import FleetAccess
 public import Diagnostics
+public import FleetAccess
 public import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
@@ -51,14 +51,14 @@ public struct OutageCheck: Sendable {
     -> Report
   {
     let voters = fleet.nodes.filter { node in group.voters.contains { $0.value == node.name } }
-    let leaving = voters.map(\.name).filter(stoppingNodes.contains)
+    let stoppingVoters = voters.map(\.name).filter(stoppingNodes.contains)
     // If all are silent, the cause may be in the operator's network. One machine that hangs can still be reset.
     let hasAnyAnswer = voters.contains { snapshot[$0.name] != nil }
-    let isSilenceDown = hasAnyAnswer || isRestart && leaving.count == 1
+    let silenceCountsAsDown = hasAnyAnswer || isRestart && stoppingVoters.count == 1
     let states = voters.map { node in
       guard stoppingNodes.contains(node.name) else { return snapshot.state(of: node) }
       let isDown =
-        snapshot.failure(of: node.name).map { $0.isSilence && isSilenceDown }
+        snapshot.failure(of: node.name).map { $0.isSilence && silenceCountsAsDown }
         ?? (snapshot.serviceState(of: group, on: node) == .down)
       return RolloutNode(node.name, isDown ? .unready : .ready, isStale: true)
     }
@@ -72,24 +72,32 @@ public struct OutageCheck: Sendable {
           RolloutRules.majority, "no voter of group \(group.name.value) answers, so it counts as down",
           at: nil,
           help:
-            "if it serves all the same, wait until \(leaving.listed) is back before you reset another voter",
+            "if it serves all the same, wait until \(stoppingVoters.listed) is back before you reset another voter",
           severity: .warning))
     }
+    return shortfallError(for: shortfall, voters: voters, snapshot: snapshot)
+  }
+
+  /// Returns the error for a group that would lose its majority, which names the voters that are unavailable.
+  private func shortfallError(
+    for shortfall: RolloutPlan.Refusal, voters: [FleetNode], snapshot: FleetSnapshot
+  ) -> Report {
+    let stoppingVoters = voters.map(\.name).filter(stoppingNodes.contains)
     var message =
-      "group \(shortfall.group) cannot spare \(leaving.listed): it needs \(shortfall.majority) of its \(shortfall.size) voters"
-    var remedy = leaving.count > 1 ? "name fewer voters; " : ""
-    let unready = shortfall.down.filter { snapshot[$0] != nil }
-    if !unready.isEmpty { message += "; not ready: \(unready.listed)" }
+      "group \(shortfall.group) cannot spare \(stoppingVoters.listed): it needs \(shortfall.majority) of its \(shortfall.size) voters"
+    var advice = stoppingVoters.count > 1 ? "name fewer voters; " : ""
+    let unreadyVoters = shortfall.down.filter { snapshot[$0] != nil }
+    if !unreadyVoters.isEmpty { message += "; not ready: \(unreadyVoters.listed)" }
     for node in voters {
       if let failure = snapshot.failure(of: node.name) { message += "; \(node.name) \(failure.message)" }
     }
     if !shortfall.down.isEmpty {
-      remedy = "see with `\(suggestions.command(.status))` what the others need; "
+      advice = "see with `\(suggestions.command(.status))` what the others need; "
     }
     return Report(
       Diagnostic(
         RolloutRules.majority, message, at: nil,
-        help: remedy + "to let the group stop, run `\(suggestions.retry) --interrupt \(shortfall.group)`",
+        help: advice + "to let the group stop, run `\(suggestions.retry) --interrupt \(shortfall.group)`",
         node: shortfall.node.description))
   }
 }

@@ -1,10 +1,11 @@
-public import FleetAccess
 public import Diagnostics
+public import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
 
-/// Checks that a plan still holds. An operator may take minutes to accept it, and no lease holds the nodes meanwhile.
+/// Checks that a plan still holds. An operator may take minutes to accept it, and no lease holds the nodes
+/// meanwhile.
 public struct StalePlanCheck: Sendable {
   private let fleet: ConnectedFleet
 
@@ -14,13 +15,13 @@ public struct StalePlanCheck: Sendable {
 
   /// Queries the nodes again, and reports each one that has changed or whose release was built again.
   public func findChanges(since plan: DeploymentPlan) async -> Report {
-    guard let before = plan.snapshot else { return Report() }
-    let nodes = plan.nodes.filter { before[$0.name] != nil }
-    let now = await FleetSnapshot(querying: nodes, shell: fleet.shell)
+    guard let oldSnapshot = plan.snapshot else { return Report() }
+    let nodes = plan.nodes.filter { oldSnapshot[$0.name] != nil }
+    let newSnapshot = await FleetSnapshot(querying: nodes, shell: fleet.shell)
     return nodes.reduce(into: Report()) { report, node in
-      if case .failure(let failure) = now.answers[node.name] {
+      if case .failure(let failure) = newSnapshot.answers[node.name] {
         report.merge(node.finding(for: failure, suggestions: fleet.suggestions))
-      } else if let change = describeChange(of: node, in: plan, from: before, to: now) {
+      } else if let change = describeChange(of: node, in: plan, from: oldSnapshot, to: newSnapshot) {
         report.merge(
           node.finding(
             RolloutRules.held, message: "\(change) since the plan was made",
@@ -31,11 +32,12 @@ public struct StalePlanCheck: Sendable {
 
   /// Describes how a node differs between two snapshots. Returns `nil` if its plan still holds.
   private func describeChange(
-    of node: FleetNode, in plan: DeploymentPlan, from before: FleetSnapshot, to now: FleetSnapshot
+    of node: FleetNode, in plan: DeploymentPlan, from oldSnapshot: FleetSnapshot,
+    to newSnapshot: FleetSnapshot
   )
     -> String?
   {
-    guard let old = before[node.name], let new = now[node.name] else { return nil }
+    guard let old = oldSnapshot[node.name], let new = newSnapshot[node.name] else { return nil }
     if plan.steps[node.name]?.action == .install, node.release?.isUnchangedOnDisk == false {
       return "was built again"
     }
@@ -46,7 +48,8 @@ public struct StalePlanCheck: Sendable {
     {
       return "was changed by another run"
     }
-    // The steps spare what was serving, and take together what was down.
-    return before.state(of: node) == now.state(of: node) ? nil : "has a service that went down or came up"
+    // The schedule protects the services that were up, and changes the nodes that were down together.
+    return oldSnapshot.state(of: node) == newSnapshot.state(of: node)
+      ? nil : "has a service that went down or came up"
   }
 }

@@ -1,11 +1,12 @@
-internal import FleetAccess
 internal import Diagnostics
+internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 internal import NodeUnits
 internal import RolloutPlanning
 
-/// Reports ports that the profile opens and ufw closes. Health checks miss them, as they run on the node itself.
+/// Reports ports that the profile opens and ufw closes. Health checks miss them, as they run on the node
+/// itself.
 struct UfwCheck {
   let node: FleetNode
   let answer: NodeAnswer
@@ -26,11 +27,12 @@ struct UfwCheck {
       let rule =
         opening.callers.map { "proto \(transport) from \($0) to any port \(port)" } ?? "\(port)/\(transport)"
       let rules = opening.isIPv6 ? ipv6 : ipv4
-      guard let obstacle = rules?.obstacle(to: port, opening.transport, from: opening.callers),
+      guard
+        let reason = rules?.blockReason(forPort: port, transport: opening.transport, from: opening.callers),
         reportedRules.insert(rule).inserted
       else { continue }
       let firstStep =
-        obstacle == .rule ? "delete the rule that denies it, which `ufw status numbered` shows, then " : ""
+        reason == .rule ? "delete the rule that denies it, which `ufw status numbered` shows, then " : ""
       report.merge(
         node.finding(
           HostRules.closedByUfw,

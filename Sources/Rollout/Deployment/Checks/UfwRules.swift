@@ -1,64 +1,72 @@
 internal import FleetModel
 
-/// What an active ufw does with new connections of IPv4 or of IPv6.
+/// The rules that an active ufw applies to incoming connections of either IPv4 or IPv6.
 struct UfwRules {
-  /// What keeps a connection out.
-  enum Obstacle {
-    case policy, rule
+  /// The reason why a connection is blocked.
+  enum BlockReason {
+    /// No rule allows the connection, and the default policy denies it.
+    case policy
+    /// A rule denies the connection.
+    case rule
   }
 
-  /// The options of each rule with their values, in order.
-  private let rules: [[String: String]]
-  private let admitsOthers: Bool
+  /// The options of an iptables rule, with their values.
+  private typealias Rule = [String: String]
 
-  /// Reads lines of `iptables -S`; `nil` if ufw is not active.
+  private let rules: [Rule]
+  private let acceptsByDefault: Bool
+
+  /// Parses the output of `iptables -S`. Returns `nil` if ufw is not active.
   ///
-  /// - Parameter prefix: How the names of its chains begin.
+  /// - Parameter prefix: The prefix of the names of ufw's chains.
   init?(_ lines: [String], prefix: String) {
     guard lines.contains("-N \(prefix)-user-input") else { return nil }
-    admitsOthers = lines.contains("-P INPUT ACCEPT")
+    acceptsByDefault = lines.contains("-P INPUT ACCEPT")
     rules = lines.filter { $0.hasPrefix("-A \(prefix)-user-input ") }.map { line in
-      let words: [String] = line.split(separator: " ").map(String.init)
-      return Dictionary(zip(words, words.dropFirst())) { first, _ in first }
+      let arguments = line.split(separator: " ").map(String.init)
+      return Dictionary(zip(arguments, arguments.dropFirst())) { first, _ in first }
     }
   }
 
-  /// `nil` if the port is open, or if the operator has chosen to which of the callers it is.
+  /// Returns the reason why a port is blocked. Returns `nil` if it is open, even if the operator has opened
+  /// it to only some of the callers.
   ///
-  /// - Parameter callers: `nil` for everyone.
-  func obstacle(to port: Int, _ transport: Port.TransportProtocol, from callers: AddressBlock?)
-    -> Obstacle?
+  /// - Parameter callers: The addresses that need the port, or `nil` for everyone.
+  func blockReason(forPort port: Int, transport: Port.TransportProtocol, from callers: AddressBlock?)
+    -> BlockReason?
   {
     for rule in rules where [nil, transport.rawValue].contains(rule["-p"]) && rule["-i"] != "lo" {
-      let ports: String? = rule["--dport"] ?? rule["--dports"]
-      guard let target = rule["-j"], ports.map({ Self.list($0, has: port) }) ?? true else { continue }
-      let source: AddressBlock? = rule["-s"].flatMap { AddressBlock($0) }
+      let ports = rule["--dport"] ?? rule["--dports"]
+      if let ports, !Self.portList(ports, contains: port) { continue }
+      guard let target = rule["-j"] else { continue }
+      let source = rule["-s"].flatMap { AddressBlock($0) }
       if target == "ACCEPT" || target.hasSuffix("-user-limit-accept") {
         // A rule that only trusts a host or an interface says nothing about the clients of this port.
-        let isMeant: Bool =
+        let appliesToCallers =
           callers == nil
           ? ports != nil || source == nil && rule["-i"] == nil
-          : Self.covers(source, callers) || Self.covers(callers, source)
-        if isMeant { return nil }
-      } else if ["DROP", "REJECT"].contains(target), Self.covers(source, callers),
+          : Self.block(source, contains: callers) || Self.block(callers, contains: source)
+        if appliesToCallers { return nil }
+      } else if ["DROP", "REJECT"].contains(target), Self.block(source, contains: callers),
         ["-i", "-d", "--sport", "--sports"].allSatisfy({ rule[$0] == nil })
       {
         return .rule
       }
     }
-    return admitsOthers ? nil : .policy
+    return acceptsByDefault ? nil : .policy
   }
 
-  private static func covers(_ outer: AddressBlock?, _ inner: AddressBlock?) -> Bool {
+  /// Returns whether one address block contains all of another. A `nil` block stands for all addresses.
+  private static func block(_ outer: AddressBlock?, contains inner: AddressBlock?) -> Bool {
     guard let outer, let inner else { return outer == nil }
     return outer.prefix <= inner.prefix && outer.contains(inner.base)
   }
 
-  /// - Parameter text: Such as `80,8000:8010`.
-  private static func list(_ text: String, has port: Int) -> Bool {
-    text.split(separator: ",").contains { range in
-      let ends: [Int] = range.split(separator: ":").compactMap { Int($0) }
-      return ends.contains { $0 <= port } && ends.contains { $0 >= port }
+  /// Returns whether a list of ports and ranges, such as `80,8000:8010`, contains a port.
+  private static func portList(_ list: String, contains port: Int) -> Bool {
+    list.split(separator: ",").contains { range in
+      let bounds = range.split(separator: ":").compactMap { Int($0) }
+      return bounds.contains { $0 <= port } && bounds.contains { $0 >= port }
     }
   }
 }

@@ -1,36 +1,45 @@
 internal import FleetAccess
 internal import FleetModel
 
-/// Which addresses of the fleet's nodes the release of a node has.
+/// Finds the addresses of the fleet's nodes that a node's release contains.
 struct AddressBook {
-  /// A node that knows more peers than this records none: the histories of a large fleet would grow quadratically.
-  private static let mostPeers: Int = 100
+  /// The maximum number of peer addresses that a node records. A node with more records none, because the
+  /// histories of a large fleet would grow quadratically.
+  private static let peerLimit: Int = 100
 
-  private var runners: [Name: [FleetNode]] = [:]
-  private var owners: [IPAddress: Name] = [:]
+  private var nodesByService: [Name: [FleetNode]] = [:]
+  private var ownersByAddress: [IPAddress: Name] = [:]
 
   init(_ nodes: [FleetNode]) {
     for node in nodes {
-      for service in node.services { runners[service.name, default: []].append(node) }
-      for own in node.profile.addresses { owners[own.address.value] = node.name }
+      for service in node.services { nodesByService[service.name, default: []].append(node) }
+      for link in node.profile.addresses { ownersByAddress[link.address.value] = node.name }
     }
   }
 
-  /// See `NodeChange.addresses`.
+  /// Returns a node's own addresses and those of its peers, by node name, as `NodeChange.addresses` stores
+  /// them.
   func addressesKnown(to node: FleetNode) -> [String: [String]] {
-    var peers: Set<IPAddress> = Set(node.profile.hosts.map(\.address.value))
+    var addresses: [String: [String]] = [:]
+    for address in peerAddresses(of: node) {
+      guard let owner = ownersByAddress[address] else { continue }
+      addresses[owner.description, default: []].append(address.description)
+    }
+    addresses[node.name.description] = node.profile.addresses.map(\.address.value.description)
+    return addresses
+  }
+
+  /// Returns the sorted addresses in a node's host entries and service references, or none if they exceed
+  /// `peerLimit`.
+  private func peerAddresses(of node: FleetNode) -> [IPAddress] {
+    var addresses = Set(node.profile.hosts.map(\.address.value))
     for (service, networks) in node.profile.services.flatMap(\.references) {
-      for peer in runners[service] ?? [] where peers.count <= Self.mostPeers {
-        let theirs: [LinkAddress] = peer.profile.addresses
-        peers.formUnion(
-          networks.compactMap { name in theirs.first { $0.network.name.value == name }?.address.value })
+      for peer in nodesByService[service] ?? [] where addresses.count <= Self.peerLimit {
+        let links = peer.profile.addresses
+        addresses.formUnion(
+          networks.compactMap { network in links.first { $0.network.name.value == network }?.address.value })
       }
     }
-    var record: [String: [String]] = [:]
-    for address in peers.count > Self.mostPeers ? [] : peers.sorted() {
-      if let owner = owners[address] { record[owner.description, default: []].append(address.description) }
-    }
-    record[node.name.description] = node.profile.addresses.map(\.address.value.description)
-    return record
+    return addresses.count > Self.peerLimit ? [] : addresses.sorted()
   }
 }

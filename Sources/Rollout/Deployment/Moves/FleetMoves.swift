@@ -1,68 +1,87 @@
-internal import FleetAccess
 internal import Bundles
+internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
 
-/// The services that change their nodes in a rollout, the addresses that are new, and the order that these ask for.
+/// The services that move between nodes in a rollout, the new addresses, and the order of nodes that both
+/// require.
 struct FleetMoves: Sendable {
+  /// An entry for each service that is not a cluster, whether or not it moves.
   private(set) var services: [ServiceMove] = []
   private(set) var newAddresses: [NewAddress] = []
-  /// For the history of each node that gets a release: see `NodeChange.addresses`.
+  /// The value of `NodeChange.addresses` for the history of each node that gets a release.
   private(set) var addressRecords: [Name: [String: [String]]] = [:]
-  /// Also has the nodes that the command does not name, as far as they matter here.
-  private(set) var snapshot: FleetSnapshot = FleetSnapshot()
-  /// The most important first.
+  /// The nodes' state, including the unselected nodes that a move or a new address concerns.
+  private(set) var snapshot: FleetSnapshot = .init()
+  /// The constraints on the order of the nodes, with the most important first.
   private(set) var precedences: [Precedence] = []
 
-  /// Nothing moves.
+  /// Creates a value in which nothing moves.
   init() {}
 
+  /// Finds the moves and the new addresses that these steps cause.
   init(_ nodes: [FleetNode], snapshot: FleetSnapshot, steps: [Name: DeploymentStep], isRollback: Bool) {
-    let all: [ServicePlacement] = ServicePlacement.all(on: nodes, snapshot: snapshot, steps: steps)
-    let book: AddressBook = AddressBook(nodes)
+    let placements = ServicePlacement.all(on: nodes, snapshot: snapshot, steps: steps)
+    let addressBook = AddressBook(nodes)
     self.snapshot = snapshot
-    services = all.filter { !$0.isCluster }.map { ServiceMove($0, among: all) }
+    services = placements.filter { !$0.isCluster }.map { ServiceMove($0, among: placements) }
     addressRecords = steps.filter { $0.value.action == .install }.mapValues {
-      book.addressesKnown(to: $0.node)
+      addressBook.addressesKnown(to: $0.node)
     }
     newAddresses = NewAddress.all(in: steps, records: addressRecords, of: nodes)
-
-    let moving: [ServiceMove] = services.filter { $0.service.nodesBefore != $0.service.nodesAfter }
-    let renumbered: [Precedence] = newAddresses.filter(\.replacesAnother).map {
-      Precedence([$0.owner.name], before: Set($0.peers.map(\.node.name)))
-    }
-    guard !moving.isEmpty || !renumbered.isEmpty else { return }
-    let required = { (providing: (ServicePlacement) -> Set<Name>) -> [Precedence] in
-      all.map { service in
-        let needing: Set<Name> = Set(
-          nodes.filter { $0.remoteDependencies.contains(service.name) }.map(\.name))
-        return isRollback
-          ? Precedence(needing, before: providing(service)) : Precedence(providing(service), before: needing)
-      }
-    }
-    // `requires` gives way to a move where the required service goes on as it is.
-    let ranks: [[Precedence]] = [
-      moving.flatMap(\.dataPrecedences), isRollback ? [] : required { $0.affectedNodes },
-      moving.flatMap(\.startPrecedences),
-      moving.flatMap(\.requestPrecedences), renumbered, required { $0.plannedNodes },
-      moving.flatMap(\.providerPrecedences),
-    ]
-    precedences = Array(ranks.joined())
+    precedences = rankedPrecedences(among: nodes, placements: placements, isRollback: isRollback)
   }
 
-  /// Where a node has both a moving service and one that calls it, the same order holds for its units.
+  /// Returns the constraints on the order of the nodes, with the most important first. There are none unless
+  /// a service moves or an address is replaced.
+  private func rankedPrecedences(among nodes: [FleetNode], placements: [ServicePlacement], isRollback: Bool)
+    -> [Precedence]
+  {
+    let moves = services.filter { $0.service.nodesBefore != $0.service.nodesAfter }
+    let addressPrecedences = newAddresses.filter(\.replacesAnother).map { address in
+      Precedence([address.owner.name], before: Set(address.peerSteps.map(\.node.name)))
+    }
+    guard !moves.isEmpty || !addressPrecedences.isEmpty else { return [] }
+
+    /// Returns constraints that put the providers of each service before the nodes that require it, or after
+    /// them in a rollback.
+    func requirementPrecedences(providers: (ServicePlacement) -> Set<Name>) -> [Precedence] {
+      placements.map { service in
+        let dependents = Set(nodes.filter { $0.remoteDependencies.contains(service.name) }.map(\.name))
+        return isRollback
+          ? Precedence(dependents, before: providers(service))
+          : Precedence(providers(service), before: dependents)
+      }
+    }
+
+    var ranked = moves.flatMap(\.dataPrecedences)
+    if !isRollback { ranked += requirementPrecedences(providers: \.affectedNodes) }
+    ranked += moves.flatMap(\.startPrecedences)
+    ranked += moves.flatMap(\.requestPrecedences)
+    ranked += addressPrecedences
+    // A move outranks `requires` where the required service keeps running unchanged.
+    ranked += requirementPrecedences(providers: \.plannedNodes)
+    ranked += moves.flatMap(\.providerPrecedences)
+    return ranked
+  }
+
+  /// Returns the units that must go first on a node that has both a moving service and one of its callers.
+  ///
+  /// Units follow the same order as nodes. The `starting` units of arriving services precede their callers,
+  /// and the `reloading` units of callers precede the stop of a leaving service.
   func unitOrder(on node: Name) -> (starting: [String], reloading: [String]) {
-    let called: [ServiceMove] = services.filter { $0.callingNodes.contains(node) && !$0.service.hasData }
-    let isAwaited: Bool = called.contains {
-      $0.service.arrivingNodes.contains(node) && !$0.service.servingNodes.isEmpty
+    let calledMoves = services.filter { $0.callingNodes.contains(node) && !$0.service.hasData }
+    let awaitsArrival = calledMoves.contains { move in
+      move.service.arrivingNodes.contains(node) && !move.service.servingNodes.isEmpty
     }
-    let arriving: [ServicePlacement] = services.map(\.service).filter {
-      isAwaited && $0.arrivingNodes.contains(node)
-    }
-    let callers: [ServicePlacement] = called.filter { $0.service.leavingNodes.contains(node) }.flatMap(
-      \.callers)
-    return (arriving.flatMap { $0.units.union($0.sockets) }.sorted(), Set(callers.flatMap(\.units)).sorted())
+    let arrivingServices =
+      awaitsArrival ? services.map(\.service).filter { $0.arrivingNodes.contains(node) } : []
+    let callers = calledMoves.filter { $0.service.leavingNodes.contains(node) }.flatMap(\.callers)
+    return (
+      starting: arrivingServices.flatMap { $0.units.union($0.sockets) }.sorted(),
+      reloading: Set(callers.flatMap(\.units)).sorted()
+    )
   }
 
   /// Returns whether the node's state matters to a move or to a new address.

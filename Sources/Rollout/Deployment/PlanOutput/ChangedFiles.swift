@@ -1,72 +1,94 @@
-internal import FleetAccess
 internal import Bundles
+internal import FleetAccess
 
 /// The files that a plan adds, changes or removes on any node, in a bounded number of lines.
 struct ChangedFiles {
   private enum Change: String, CaseIterable {
     case added, changed, removed
 
-    var sign: String { self == .added ? "+" : self == .changed ? "~" : "-" }
+    var sign: String {
+      switch self {
+      case .added: "+"
+      case .changed: "~"
+      case .removed: "-"
+      }
+    }
   }
 
   private struct File {
-    let names: [Substring]
+    let components: [Substring]
     let change: Change
   }
 
-  /// Most lines of the list.
-  static let lineLimit = 20
+  /// The maximum number of lines below the heading.
+  static let lineLimit: Int = 20
 
-  /// In order of path.
+  /// The files, sorted by path.
   private let files: [File]
 
+  /// Merges the changes of several nodes. A file with different kinds of change counts as changed.
   init(_ plans: [ReleasePlan]) {
     var changes: [String: Change] = [:]
     for plan in plans {
       for (change, paths) in zip(Change.allCases, [plan.added, plan.changed, plan.removed]) {
-        for path in paths { changes[path] = changes[path] ?? change == change ? change : .changed }
+        for path in paths {
+          let isConsistent = changes[path, default: change] == change
+          changes[path] = isConsistent ? change : .changed
+        }
       }
     }
-    files = changes.sorted { $0.key < $1.key }.map {
-      File(names: $0.key.split(separator: "/"), change: $0.value)
+    files = changes.sorted { $0.key < $1.key }.map { path, change in
+      File(components: path.split(separator: "/"), change: change)
     }
   }
 
-  /// A heading, and a line for each file. If they are too many, the fullest directories get one line each.
+  /// A heading, and a line for each file. If there are too many files, the largest directories get one line
+  /// each.
   var lines: [String] {
     guard !files.isEmpty else { return [] }
-    var (open, closed) = ([files], [[File]]())
-    while let smallest = open.indices.min(by: { open[$0].count < open[$1].count }) {
-      let group = open.remove(at: smallest)
-      let depth = Self.directory(of: group).count
-      let parts = group.grouped { $0.names.prefix(depth + 1) }
-      if parts.count > 1, open.count + closed.count + parts.count <= Self.lineLimit {
-        open += parts
+    let groups = groupsWithinLineLimit()
+    let hint = groups.count < files.count ? " (--format json lists all \(files.count))" : ""
+    return ["files that change\(hint):"] + groups.map { terminalSafe("  " + Self.line(for: $0)) }
+  }
+
+  /// Returns the files in at most `lineLimit` groups, sorted by path. It splits the smallest directories
+  /// first.
+  private func groupsWithinLineLimit() -> [[File]] {
+    var pending = [files]
+    var finished: [[File]] = []
+    while let smallestIndex = pending.indices.min(by: { pending[$0].count < pending[$1].count }) {
+      let group = pending.remove(at: smallestIndex)
+      let depth = Self.commonDirectory(of: group).count
+      let subgroups = group.grouped { $0.components.prefix(depth + 1) }
+      if subgroups.count > 1, pending.count + finished.count + subgroups.count <= Self.lineLimit {
+        pending += subgroups
       } else {
-        closed.append(group)
+        finished.append(group)
       }
     }
-    let rest = closed.count < files.count ? " (--format json lists all \(files.count))" : ""
-    return ["files that change\(rest):"]
-      + closed.sorted { $0[0].names.lexicographicallyPrecedes($1[0].names) }.map {
-        terminalSafe("  " + Self.line($0))
-      }
+    return finished.sorted { $0[0].components.lexicographicallyPrecedes($1[0].components) }
   }
 
-  /// The deepest one that has all these files.
-  private static func directory(of group: [File]) -> ArraySlice<Substring> {
-    group.reduce(group[0].names.dropLast()) { common, file in
-      common.prefix(Array(zip(common, file.names.dropLast())).prefix { $0.0 == $0.1 }.count)
+  /// Returns the path components of the deepest directory that contains all these files.
+  private static func commonDirectory(of group: [File]) -> ArraySlice<Substring> {
+    group.reduce(group[0].components.dropLast()) { common, file in
+      let pairs = Array(zip(common, file.components.dropLast()))
+      return common.prefix(pairs.prefix { $0 == $1 }.count)
     }
   }
 
-  private static func line(_ group: [File]) -> String {
-    guard group.count > 1 else { return "\(group[0].change.sign) /\(group[0].names.joined(separator: "/"))" }
-    let counts = Change.allCases.map { change in (change, group.count { $0.change == change }) }.filter {
-      $0.1 > 0
+  /// Returns the line for a group: the path of its only file, or its directory and the number of changes of
+  /// each kind.
+  private static func line(for group: [File]) -> String {
+    guard group.count > 1 else {
+      return "\(group[0].change.sign) /\(group[0].components.joined(separator: "/"))"
     }
-    return "\((counts.count == 1 ? counts[0].0 : .changed).sign) /"
-      + directory(of: group).map { "\($0)/" }.joined()
-      + "  " + counts.map { "\($0.1) \($0.0.rawValue)" }.joined(separator: ", ")
+    let totals = Change.allCases
+      .map { change in (change: change, count: group.count { $0.change == change }) }
+      .filter { $0.count > 0 }
+    let overallChange = totals.count == 1 ? totals[0].change : .changed
+    let directory = commonDirectory(of: group).map { "\($0)/" }.joined()
+    let summary = totals.map { "\($0.count) \($0.change.rawValue)" }.joined(separator: ", ")
+    return "\(overallChange.sign) /\(directory)  \(summary)"
   }
 }

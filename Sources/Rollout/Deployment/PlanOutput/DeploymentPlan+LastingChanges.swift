@@ -1,81 +1,107 @@
-internal import FleetAccess
 internal import Bundles
 internal import Diagnostics
+internal import FleetAccess
 internal import FleetModel
 
 extension DeploymentPlan {
-  /// Lines about what the nodes gain or lose besides files and units. Most of it does not go back with a release.
+  /// The lines about changes other than files and units, most of which a rollback does not undo.
   var lastingChangeNotes: [String] {
-    var lines: [String] = told { effect in
-      let more: String = effect.dependencies.isEmpty ? "" : " (with \(effect.dependencies.abridged()))"
-      return effect.packages.isEmpty ? [] : ["installs " + effect.packages.joined(separator: ", ") + more]
+    let oneWayNotes = tasks.filter(\.task.declaration.isOneWay).map {
+      "task \($0.task.name) is one-way: a node that rolls back automatically runs with the new data"
+    }
+    return packageNotes + hostNotes + dataNotes + oneWayNotes
+  }
+
+  /// The lines about packages that are installed, removed or left on the nodes.
+  private var packageNotes: [String] {
+    var lines = mergedEffectNotes { effect in
+      guard !effect.packages.isEmpty else { return [] }
+      let dependencies = effect.dependencies.isEmpty ? "" : " (with \(effect.dependencies.abridged()))"
+      return ["installs " + effect.packages.joined(separator: ", ") + dependencies]
     }
     if !lines.isEmpty {
       lines.append("packages are installed before any node switches, and stay if it rolls back")
     }
-    lines += told { effect in
-      (effect.removedPackages.isEmpty
-        ? [] : ["removes \(effect.removedPackages.joined(separator: ", ")), which no rollback restores"])
-        + (effect.aptObstacle.map { ["apt cannot tell more before it has read its lists again: \($0)"] } ?? [])
+    lines += mergedEffectNotes { effect in
+      var notes: [String] = []
+      if !effect.removedPackages.isEmpty {
+        notes.append("removes \(effect.removedPackages.joined(separator: ", ")), which no rollback restores")
+      }
+      if let error = effect.aptObstacle {
+        notes.append("apt cannot tell more before it has read its lists again: \(error)")
+      }
+      return notes
     }
     if options.goal == .upgrade { lines.append("an upgrade is not rolled back") }
-    lines += told {
-      $0.stayingPackages.isEmpty ? [] : ["packages stay: " + $0.stayingPackages.joined(separator: ", ")]
+    lines += mergedEffectNotes { effect in
+      effect.stayingPackages.isEmpty
+        ? [] : ["packages stay: " + effect.stayingPackages.joined(separator: ", ")]
     }
-    lines += told {
-      $0.containerHosts.map { "the containers of \($0) keep running when it is stopped or removed" }
-    }
-    lines += told { $0.stayingSettings.map { "\($0) keeps its value until the next boot" } }
-    lines += told { $0.returningSettings.map { "returns to the host's own \($0)" } }
-    lines += told { $0.overriddenSettings.map { "takes precedence over \($0)" } }
-    lines += told { $0.granted.map { "gains access as " + $0 } + $0.revoked.map { "loses access as " + $0 } }
-    lines += told {
-      $0.heldLines.map { "/\($0.path) \($0.stays ? "keeps" : "does not get") the line `\($0.line)`" }
-    }
-    return lines + dataLines
-      + tasks.filter(\.task.declaration.isOneWay).map {
-        "task \($0.task.name) is one-way: a node that rolls back automatically runs with the new data"
-      }
+    return lines
   }
 
-  private var dataLines: [String] {
-    toldOfSteps { step in
-      let name: Name = step.node.name
+  /// The lines about containers, system settings, logins, and the lines that `keep` holds back.
+  private var hostNotes: [String] {
+    var lines = mergedEffectNotes { effect in
+      effect.containerHosts.map { "the containers of \($0) keep running when it is stopped or removed" }
+    }
+    lines += mergedEffectNotes { effect in
+      effect.stayingSettings.map { "\($0) keeps its value until the next boot" }
+    }
+    lines += mergedEffectNotes { effect in effect.returningSettings.map { "returns to the host's own \($0)" }
+    }
+    lines += mergedEffectNotes { effect in effect.overriddenSettings.map { "takes precedence over \($0)" } }
+    lines += mergedEffectNotes { effect in
+      effect.granted.map { "gains access as " + $0 } + effect.revoked.map { "loses access as " + $0 }
+    }
+    lines += mergedEffectNotes { effect in
+      effect.heldLines.map { "/\($0.path) \($0.stays ? "keeps" : "does not get") the line `\($0.line)`" }
+    }
+    return lines
+  }
+
+  /// The lines about data that is left behind, reused, created empty or restored.
+  private var dataNotes: [String] {
+    mergedStepNotes { step in
+      let name = step.node.name
       let restored = restoredData(on: name)
-      let found = dataChanges.gainedDirectoriesWithData(on: name).map {
-        restored.contains($0.path)
-          ? "moves the files in \($0.path) aside"
-          : "uses the data that is in \($0.path), \($0.lastWriteDescription)"
+      var notes = dataChanges.pathsLeftBehind(on: name).map { "leaves the data in \($0) behind" }
+      notes += dataChanges.gainedDirectoriesWithData(on: name).map { directory in
+        restored.contains(directory.path)
+          ? "moves the files in \(directory.path) aside"
+          : "uses the data that is in \(directory.path), \(directory.lastWriteDescription)"
       }
-      return dataChanges.pathsLeftBehind(on: name).map { "leaves the data in \($0) behind" }
-        + found
-        + emptyData(of: step).map { "\($0) starts empty" } + restored.map { "restores \($0)" }
+      notes += emptyData(of: step).map { "\($0) starts empty" }
+      return notes + restored.map { "restores \($0)" }
     }
   }
 
-  /// Directories and databases.
+  /// Returns the directories and databases that start empty on the step's node.
   func emptyData(of step: DeploymentStep) -> [String] {
     Set(dataChanges.emptyGainedPaths(on: step.node.name) + (step.effect?.lackingData ?? []))
       .subtracting(restoredData(on: step.node.name)).sorted()
   }
 
+  /// Returns the directories and databases that the plan restores from a backup on a node.
   func restoredData(on node: Name) -> [String] {
     tasks.filter { $0.node.name == node }.flatMap { $0.restore?.missingData ?? [] }
   }
 
-  /// Each line once, behind the nodes that it holds for.
-  private func told(_ lines: (ReleasePlan) -> [String]) -> [String] {
-    toldOfSteps { $0.effect.map(lines) ?? [] }
+  /// Collects notes on the effect of each step, and returns each distinct note prefixed with its nodes.
+  private func mergedEffectNotes(_ makeNotes: (ReleasePlan) -> [String]) -> [String] {
+    mergedStepNotes { $0.effect.map(makeNotes) ?? [] }
   }
 
-  private func toldOfSteps(_ lines: (DeploymentStep) -> [String]) -> [String] {
-    var (ordering, nodes): ([String], [String: [Name]]) = ([], [:])
+  /// Collects notes on each step, and returns each distinct note prefixed with its nodes.
+  private func mergedStepNotes(_ makeNotes: (DeploymentStep) -> [String]) -> [String] {
+    var distinctNotes: [String] = []
+    var nodesByNote: [String: [Name]] = [:]
     for step in orderedSteps {
-      for line in lines(step) {
-        if nodes[line] == nil { ordering.append(line) }
-        nodes[line, default: []].append(step.node.name)
+      for note in makeNotes(step) {
+        if nodesByNote[note] == nil { distinctNotes.append(note) }
+        nodesByNote[note, default: []].append(step.node.name)
       }
     }
-    return ordering.map { "\((nodes[$0] ?? []).abridged): \(terminalSafe($0))" }
+    return distinctNotes.map { "\(nodesByNote[$0, default: []].abridged): \(terminalSafe($0))" }
   }
 }

@@ -2,51 +2,48 @@ internal import FleetAccess
 internal import FleetModel
 
 extension DeploymentPlan {
-  /// Services whose clients the plan leaves without an answer: they have one node, and neither a twin nor a socket, or a
-  /// socket that changes.
+  /// The services whose requests fail during the rollout. They restart on their only node, and either have
+  /// neither a trial instance nor a socket, or have a socket that changes.
   var servicesWithOutage: [Service] {
     orderedSteps.flatMap { step in
       step.node.services.filter { service in
-        let own: Service = service.profile
-        let isInterrupted: Bool =
-          own.hasOutageKey
-          ? own.socketUnits.contains(where: step.restartedUnits.contains)
-          : !own.ports.isEmpty && service.units.contains(where: step.restartedUnits.contains)
+        let profile = service.profile
+        let isInterrupted =
+          profile.hasTrialInstanceOrSocket
+          ? profile.socketUnits.contains(where: step.restartedUnits.contains)
+          : !profile.ports.isEmpty && service.units.contains(where: step.restartedUnits.contains)
         return isInterrupted && singleNodeServices.contains(service.name) && step.runs(service)
       }.map(\.profile)
     }
   }
 
+  /// The lines that explain the outages of `servicesWithOutage`.
   var outageNotes: [String] {
-    let (moving, bare): ([Service], [Service]) = (
-      servicesWithOutage.filter(\.hasOutageKey), servicesWithOutage.filter { !$0.hasOutageKey }
-    )
-    let notes: [String] = moving.map {
+    let services = servicesWithOutage
+    let socketNotes = services.filter(\.hasTrialInstanceOrSocket).map {
       "outage: the socket of \($0.name.value) changes, so requests fail during the restart"
     }
-    guard !bare.isEmpty else { return notes }
-    let isRelease: Bool = orderedSteps.contains(where: \.changesRelease)
-    // A package's unit and a container can have neither key. Only a new release has a twin, and none on NixOS.
-    let key: String = isRelease && !nodes.allSatisfy(\.system.isWholeSystem) ? "try-first" : "socket"
-    return notes + [
-      "outage: \(bare.map(\.name.value).abridged) \(bare.count == 1 ? "has" : "each have") one node, so requests fail during the "
-        + (isRelease ? "restart, and until a broken release has rolled back" : "restart")
-        + (bare.contains { $0.isGenerated && $0.container == nil } ? "; see `imagegen explain \(key)`" : "")
-    ]
+    let unprotectedServices = services.filter { !$0.hasTrialInstanceOrSocket }
+    return unprotectedServices.isEmpty
+      ? socketNotes : socketNotes + [singleNodeOutageNote(for: unprotectedServices)]
   }
-}
 
-extension DeploymentStep {
-  /// What to look at first if one of these services fails with a socket that is new.
-  func socketAdvice(for services: Set<Name>) -> String? {
-    node.profile.services.first {
-      services.contains($0.name.value) && $0.socketUnits.contains(where: restartedUnits.contains)
-    }.map {
-      "let the program of \($0.name.value) take its socket from systemd or remove `socket`, or fix another cause"
-    }
+  /// Returns the line that warns of an outage of these services, and names the profile key that would avoid
+  /// it.
+  private func singleNodeOutageNote(for services: [Service]) -> String {
+    let changesRelease = orderedSteps.contains(where: \.changesRelease)
+    let verb = services.count == 1 ? "has" : "each have"
+    var note =
+      "outage: \(services.map(\.name.value).abridged) \(verb) one node, so requests fail during the restart"
+    if changesRelease { note += ", and until a broken release has rolled back" }
+    // A package's unit and a container can have neither key.
+    guard services.contains(where: { $0.isGenerated && $0.container == nil }) else { return note }
+    // Only a new release has a trial instance, and never on NixOS.
+    let key = changesRelease && !nodes.allSatisfy(\.system.isWholeSystem) ? "try-first" : "socket"
+    return note + "; see `imagegen explain \(key)`"
   }
 }
 
 extension Service {
-  fileprivate var hasOutageKey: Bool { twin != nil || !socketUnits.isEmpty }
+  fileprivate var hasTrialInstanceOrSocket: Bool { twin != nil || !socketUnits.isEmpty }
 }

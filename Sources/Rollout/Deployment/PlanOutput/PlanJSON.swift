@@ -1,7 +1,7 @@
-internal import FleetAccess
 internal import Bundles
 internal import Diagnostics
 public import Encodings
+internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
@@ -73,6 +73,7 @@ public struct PlanJSON {
     ])
   }
 
+  /// The services that have an outage because they restart or move.
   private var interruptedServices: [Name] {
     let restarting = plan.servicesWithOutage.map(\.name.value)
     return restarting + MoveCheck(plan).outages.map(\.service).filter { !restarting.contains($0) }

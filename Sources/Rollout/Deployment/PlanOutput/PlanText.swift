@@ -1,6 +1,6 @@
-public import FleetAccess
 internal import Bundles
 internal import Diagnostics
+public import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
@@ -51,6 +51,7 @@ public struct PlanText {
     }
   }
 
+  /// The lines about nodes whose restarts are unknown, and about reboots that remain due.
   private var restartNotes: [String] {
     var lines: [String] = []
     let unknownCount = plan.steps.values.count { step in
@@ -67,6 +68,7 @@ public struct PlanText {
     return lines
   }
 
+  /// The lines that follow all waves and tasks.
   private var closingNotes: [String] {
     var lines = plan.postponedTasks.map { task, nodes in
       "not yet: task \(task.name), which waits until this release runs on \(nodes.abridged)"
@@ -120,11 +122,11 @@ public struct PlanText {
     {
       cells.append("other content, same sequence")
     }
-    let lists = [
+    let unitLists = [
       ("restarts", step.restartedUnits), ("reloads", step.reloadedUnits), ("stops", step.stoppedUnits),
       ("does not restart", step.activation?.skips ?? []), ("adds", step.systemPreview?.addedUnits ?? []),
     ]
-    for (verb, units) in lists where !units.isEmpty {
+    for (verb, units) in unitLists where !units.isEmpty {
       cells.append("\(verb) \(units.joined(separator: ", "))")
     }
     if step.activation != nil, step.restartedUnits.isEmpty, step.reloadedUnits.isEmpty {
@@ -136,8 +138,8 @@ public struct PlanText {
       "with task \($0.task.name)"
     }
     cells += step.node.tasksAfterUpdate.map { "then task \($0.name)" }
-    let led = step.node.services(ledIn: step.answer?.status).filter { step.interrupts(any: [$0]) }
-    if !led.isEmpty { cells.append("leads \(led.sorted().listed) now") }
+    let ledServices = step.node.services(ledIn: step.answer?.status).filter { step.interrupts(any: [$0]) }
+    if !ledServices.isEmpty { cells.append("leads \(ledServices.sorted().listed) now") }
     if step.mayReboot, step.action != .reboot {
       cells.append(plan.options.rebootPolicy == .always ? "reboots" : "reboots if needed")
     }

@@ -1,24 +1,24 @@
-internal import FleetAccess
 internal import Bundles
 internal import Diagnostics
+internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 
 /// The change that a plan makes to one node.
 struct DeploymentStep: PlannedChange, Sendable {
   indirect enum Action: Hashable, Sendable {
-    /// It gets the release that was built.
+    /// The node gets the release that was built.
     case install
-    /// It keeps its release, and gets other secrets.
+    /// The node keeps its release, and gets other secrets.
     case secrets
-    /// It returns to this release.
+    /// The node returns to this release.
     case rollback(to: RollbackTarget)
-    /// It only reboots.
+    /// The node only reboots.
     case reboot
-    /// It upgrades its packages, and restarts the services that run what those have replaced.
+    /// The node upgrades its packages, and restarts the services that use replaced files.
     case upgrade
     case restart(units: [String])
-    /// It only runs the tasks that should have followed its last step.
+    /// The node only runs the tasks that should have followed its last step.
     case tasks
   }
 
@@ -26,15 +26,16 @@ struct DeploymentStep: PlannedChange, Sendable {
   let action: Action
   /// The node's state, or `nil` if it was not queried or did not answer.
   @Indirect private(set) var answer: NodeAnswer?
-  /// Paths of the secrets that change.
+  /// The paths of the secrets that change.
   let changedSecrets: [String]
   /// The node's dry run of its next bundle.
   @Indirect var bundlePreview: NodePreview?
   /// The node's dry run of its next NixOS system.
   @Indirect private(set) var systemPreview: SystemPreview?
-  /// Running services that restart with the units of that preview, which does not name them.
-  private var dependants: [String] = []
-  /// Directories into which the operator has copied the data that another one leaves behind.
+  /// The running units that restart because they depend on a unit in `systemPreview`, which does not list
+  /// them.
+  private var dependentUnits: [String] = []
+  /// The new data directories into which the operator has already copied the data of an old one.
   var copiedDataDirectories: [String] = []
   private let rebootPolicy: DeploymentOptions.RebootPolicy
 
@@ -59,9 +60,9 @@ struct DeploymentStep: PlannedChange, Sendable {
   mutating func addSystemPreview(_ preview: SystemPreview) {
     systemPreview = preview
     guard let activation, let status = answer?.status else { return }
-    let running = Set(status.services.filter(\.isLive).map(\.unit) + status.doubted)
-    dependants = node.dependants(of: activation.restarts).filter {
-      running.contains($0) && !activation.stops.contains($0)
+    let runningUnits = Set(status.services.filter(\.isLive).map(\.unit) + status.doubted)
+    dependentUnits = node.dependants(of: activation.restarts).filter {
+      runningUnits.contains($0) && !activation.stops.contains($0)
     }
   }
 
@@ -70,7 +71,7 @@ struct DeploymentStep: PlannedChange, Sendable {
 
   /// The events of this step that a task can name, besides a new release.
   var taskTriggers: Set<ServiceTask.Step> {
-    let kind: ServiceTask.Step? =
+    let trigger: ServiceTask.Step? =
       switch action {
       case .upgrade: .upgrade
       case .restart: .restart
@@ -79,7 +80,7 @@ struct DeploymentStep: PlannedChange, Sendable {
       case .install: changedSecrets.isEmpty ? nil : .secrets
       case .reboot, .tasks: nil
       }
-    return Set([kind, mayReboot ? .reboot : nil].compactMap(\.self))
+    return Set([trigger, mayReboot ? .reboot : nil].compactMap(\.self))
   }
 
   /// Whether a node that has answered gets another NixOS system.
@@ -97,14 +98,14 @@ struct DeploymentStep: PlannedChange, Sendable {
 
   /// Whether the node reboots after its confirmation, or will if it then needs to.
   var mayReboot: Bool {
-    let mayNeed = answer?.needsReboot != false || changesSystem && systemPreview == nil
-    return !isTrialBoot && (rebootPolicy == .always || rebootPolicy == .needed && mayNeed)
+    let mayNeedReboot = answer?.needsReboot != false || changesSystem && systemPreview == nil
+    return !isTrialBoot && (rebootPolicy == .always || rebootPolicy == .needed && mayNeedReboot)
   }
 
   /// The release that the node has.
   var currentRelease: NodeStatus.Release? { answer?.status?.release }
 
-  /// The release that it has afterwards.
+  /// The release that the node has after the step.
   var targetRelease: NodeStatus.Release? {
     switch action {
     case .install: node.release?.identity
@@ -118,7 +119,8 @@ struct DeploymentStep: PlannedChange, Sendable {
 
   var rollbackTarget: RollbackTarget? { if case .rollback(let target) = action { target } else { nil } }
 
-  /// Whether it installs more than secrets or certificates under the release that the node has.
+  /// Whether the step installs a different release, rather than the same one with new secrets or
+  /// certificates.
   var changesRelease: Bool { action == .install && targetRelease?.isSame(as: currentRelease) == false }
 
   /// Whether changed content can be told from renewed certificates, which earlier installers cannot do.
@@ -129,11 +131,12 @@ struct DeploymentStep: PlannedChange, Sendable {
   /// The changes that the release or the rollback makes, according to the node.
   var effect: ReleasePlan? { bundlePreview?.plan ?? rollbackTarget?.details?.plan }
 
+  /// The changes to units when the node switches to its next NixOS system. It is `nil` for a trial boot.
   var activation: SystemPreview.Activation? { isTrialBoot ? nil : systemPreview?.activation }
 
   var sendsSecrets: Bool { action == .install || action == .secrets }
 
-  /// Whether the node runs nothing that it could return to.
+  /// Whether the node is new or was removed, and so has no release to roll back to.
   var isFirstRelease: Bool { answer?.isSetUp == false || answer?.isRemoved == true }
 
   /// Returns whether the node runs a service before this step. One without a unit counts once the node has
@@ -146,21 +149,22 @@ struct DeploymentStep: PlannedChange, Sendable {
       || status.services.contains { $0.isLive && service.units.contains($0.unit) }
   }
 
-  /// Units that are known to restart.
+  /// The units that are known to restart.
   var restartedUnits: [String] {
     if case .restart(let units) = action { return units }
-    let changed = effect?.restarts ?? activation?.restarts ?? []
+    let changedUnits = effect?.restarts ?? activation?.restarts ?? []
     return isFirstRelease
-      ? [] : Set(changed + dependants + node.restartedUnits(forSecrets: changedSecrets)).sorted()
+      ? [] : Set(changedUnits + dependentUnits + node.restartedUnits(forSecrets: changedSecrets)).sorted()
   }
 
-  /// Units that are reloaded, and go on running.
+  /// The units that reload without a restart.
   var reloadedUnits: [String] { isFirstRelease ? [] : effect?.reloads ?? activation?.reloads ?? [] }
 
-  /// Units that the node no longer has afterwards.
+  /// The units that the node no longer has after the step.
   var stoppedUnits: [String] { effect?.stops ?? activation?.stops ?? [] }
 
-  /// Whether nothing but `restarts` restarts. A release that is unconfirmed or half installed may still go either way.
+  /// Whether `restartedUnits` is known to be complete. It is not while a release is unconfirmed or partly
+  /// installed, because the node may end up with either release.
   var knowsRestarts: Bool {
     guard let status = answer?.status, status.unconfirmed == nil, !status.isInterrupted, !isFirstRelease,
       !mayReboot
@@ -172,15 +176,18 @@ struct DeploymentStep: PlannedChange, Sendable {
     if node.system.isWholeSystem { return currentRelease?.digest == targetDigest && changedSecrets.isEmpty }
     switch action {
     case .install, .rollback: return effect != nil
-    // Who reads a secret is known of the release that this version has built, not of an earlier one.
+    // The readers of a secret are known only for the release that this version has built.
     case .secrets:
       return node.release?.isActive(in: status) == true && currentRelease?.builder == ToolVersion.number
     case .reboot, .upgrade, .restart, .tasks: return false
     }
   }
 
-  /// Services that restart, or are down and have to come up. `nil` if any of them may be interrupted, as also by a
-  /// unit that stops for good or returns to the host: the profile no longer says whose that was.
+  /// The services that restart, or that are down and have to start. It is `nil` if any service may be
+  /// interrupted.
+  ///
+  /// That includes steps that remove a unit or return it to the host, because the profile does not say which
+  /// service had that unit.
   var restartingServices: Set<Name>? {
     guard knowsRestarts, stoppedUnits.isEmpty, effect?.returningUnits.isEmpty != false else { return nil }
     return node.services(withUnits: restartedUnits + (answer?.status?.broken ?? []))
@@ -194,7 +201,7 @@ struct DeploymentStep: PlannedChange, Sendable {
     !(restartingServices ?? services).isDisjoint(with: services)
   }
 
-  /// The groups that lose the node's vote meanwhile.
+  /// The groups that lose the node's vote during the step.
   var restartingGroups: [QuorumGroup] {
     let services = restartingServices
     return node.groups.filter { services?.contains($0.service.value) ?? true }
@@ -209,14 +216,14 @@ struct DeploymentStep: PlannedChange, Sendable {
   /// A summary of the step, such as `0.1.0 -> 0.2.0`.
   var summary: String {
     let missingRelease = node.isDamaged ? "a damaged release " : "no release "
-    let from = currentRelease.map { $0.version + " " } ?? (answer == nil ? "" : missingRelease)
+    let prefix = currentRelease.map { $0.version + " " } ?? (answer == nil ? "" : missingRelease)
     switch action {
     case .install:
-      return "\(from)-> \(node.release?.version ?? node.system.unknownReleaseName)"
-    case .secrets: return "\(from)with new secrets"
-    case .rollback(let target): return "\(from)-> \(target.release.version)"
+      return "\(prefix)-> \(node.release?.version ?? node.system.unknownReleaseName)"
+    case .secrets: return "\(prefix)with new secrets"
+    case .rollback(let target): return "\(prefix)-> \(target.release.version)"
     case .reboot: return "reboots"
-    case .upgrade: return "\(from)with the newest packages"
+    case .upgrade: return "\(prefix)with the newest packages"
     case .restart, .tasks: return currentRelease?.version ?? "as it is"
     }
   }

@@ -1,6 +1,6 @@
-internal import FleetAccess
 internal import Bundles
 internal import Diagnostics
+internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
@@ -48,7 +48,8 @@ struct FactGatherer {
 
   // MARK: Rounds
 
-  /// Runs the first round, which finds out what the nodes run and what they should get. It builds and copies nothing.
+  /// Runs the first round, which finds out what the nodes run and what they should get. It builds and copies
+  /// nothing.
   mutating func gatherNodeState(isOffline: Bool) async throws {
     // No node is contacted while addresses are still those of an example.
     if !isOffline, !NodeCheck.placeholderFindings(of: facts.nodes).hasErrors { try await takeSnapshot() }
@@ -64,7 +65,8 @@ struct FactGatherer {
     await queryNodesAffectedByMoves()
   }
 
-  /// Runs the second round, which builds NixOS systems, copies them to the nodes, and dry-runs their activation.
+  /// Runs the second round, which builds NixOS systems, copies them to the nodes, and dry-runs their
+  /// activation.
   mutating func gatherSystemPreviews() async {
     let result = await inspector.previewSystems(for: Planner(facts).steps)
     facts.systemPreviews = result.previews
@@ -98,6 +100,7 @@ struct FactGatherer {
     try facts.previousRollout.discardIfOutdated(snapshot: snapshot, checkout: checkout)
   }
 
+  /// The nodes whose state the plan needs.
   private var nodesToQuery: [FleetNode] {
     guard options.goal == .rollback, options.rollbackDestination == .beforeLastRollout,
       !NodeCheck.placeholderFindings(of: fleet.nodes).hasErrors
@@ -120,7 +123,8 @@ struct FactGatherer {
     return snapshot
   }
 
-  /// Queries the nodes that could not read their state again, with the installer that the rollout would bring.
+  /// Queries the nodes that could not read their state again, with the installer that the rollout would
+  /// bring.
   ///
   /// A damaged release then counts as absent, and its units as those of a host that was set up by hand.
   private mutating func queryWithSpareInstaller(
@@ -152,7 +156,8 @@ struct FactGatherer {
 
   // MARK: Secrets
 
-  /// Loads the nodes' secrets from the store. Returns errors if this checkout may not change the nodes in any way.
+  /// Loads the nodes' secrets from the store. Returns errors if this checkout may not change the nodes in any
+  /// way.
   private mutating func loadSecrets() async throws -> Report {
     // Without a snapshot there is nothing to compare, so nothing is decrypted.
     var store = facts.nodes.readContents(of: fleet.secrets, decrypts: facts.snapshot != nil)
@@ -168,10 +173,10 @@ struct FactGatherer {
     }
     guard !report.hasErrors, !options.secrets.restored.isEmpty else { return report }
 
-    let values = NodeSecretReader(nodes: facts.selectedNodes, snapshot: snapshot, fleet: fleet)
-    guard !values.report.hasErrors else { return values.report }
+    let reader = NodeSecretReader(nodes: facts.selectedNodes, snapshot: snapshot, fleet: fleet)
+    guard !reader.report.hasErrors else { return reader.report }
     for name in options.secrets.restored.sorted() {
-      store.restore(try await values.fetchPreviousValues(of: name, store: store))
+      store.restore(try await reader.fetchPreviousValues(of: name, store: store))
     }
     if let error = facts.nodes.loadSecrets(from: store) { throw error }
     return report

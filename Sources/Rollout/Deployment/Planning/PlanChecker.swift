@@ -1,6 +1,6 @@
-internal import FleetAccess
 internal import Bundles
 internal import Diagnostics
+internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
@@ -14,7 +14,8 @@ struct PlanChecker {
   private var fleet: Fleet { facts.fleet.model }
   private var suggestions: CommandSuggestions { facts.fleet.suggestions }
 
-  /// Runs the checks, and returns their findings in order. A checkout that the nodes do not trust has no steps to check.
+  /// Runs the checks, and returns their findings in order. A checkout that the nodes do not trust has no
+  /// steps to check.
   func run() -> Report {
     var reports = [facts.previousRollout.warnings, facts.removals.warnings, facts.trustFindings]
     if facts.isTrusted { reports += runChecks() }
@@ -96,7 +97,8 @@ struct PlanChecker {
   /// Reports new addresses in the profiles that their machines do not have.
   private func checkNewAddresses() -> Report {
     plan.moves.newAddresses.reduce(into: Report()) { report, address in
-      report.merge(address.findings(in: plan, of: fleet, suggestions: suggestions))
+      report.merge(
+        NewAddressCheck(newAddress: address, plan: plan, fleet: fleet, suggestions: suggestions).report)
     }
   }
 
@@ -105,7 +107,8 @@ struct PlanChecker {
     plan.snapshot.map { LeaderCheck(facts.fleet, snapshot: $0).report } ?? Report()
   }
 
-  /// Reports services that would lack their data. It reports nothing until the data directories have been inspected.
+  /// Reports services that would lack their data. It reports nothing until the data directories have been
+  /// inspected.
   private func checkData() -> Report {
     facts.data == nil ? Report() : DataCheck(plan: plan, fleet: facts.fleet).report
   }

@@ -1,6 +1,6 @@
-internal import FleetAccess
 internal import BringUp
 internal import Diagnostics
+internal import FleetAccess
 internal import FleetModel
 internal import RolloutPlanning
 
@@ -14,6 +14,7 @@ struct Planner {
   private var options: DeploymentOptions { facts.options }
   private var isRollback: Bool { options.goal == .rollback }
 
+  /// Creates a planner, and computes the step of each selected node.
   init(_ facts: PlanFacts) {
     self.facts = facts
     guard facts.isTrusted else { return }
@@ -48,7 +49,7 @@ struct Planner {
       singleNodeServices: Set(singleNodeServices), hasDependencyCycle: tiers == nil,
       keyHandover: facts.keyHandover,
       removedSecrets: facts.removedSecrets, dataChanges: facts.data ?? DataChanges())
-    plan.tasks = PlannedTask.all(of: plan)
+    plan.tasks = TaskScheduler(plan: plan).scheduledTasks()
     return plan
   }
 
@@ -83,8 +84,8 @@ struct Planner {
       states, groups: fleet.groups, services: services, starts: startOrder, choices: ordering)
   }
 
-  /// Returns the nodes with a service that is not ready yet, while its previous node still serves. A first release
-  /// stays when it fails, so the next rollout has to wait for it again.
+  /// Returns the nodes with a service that is not ready yet, while its previous node still serves. A first
+  /// release stays when it fails, so the next rollout has to wait for it again.
   private func awaitedNodes() -> Set<Name> {
     guard let snapshot = facts.snapshot else { return [] }
     let unfinishedMoves = ServicePlacement.all(on: fleet.nodes, snapshot: snapshot, steps: [:]).filter {

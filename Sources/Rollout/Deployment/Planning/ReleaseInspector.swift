@@ -1,5 +1,5 @@
-internal import FleetAccess
 internal import Diagnostics
+internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
@@ -46,7 +46,8 @@ struct ReleaseInspector: Sendable {
     return report
   }
 
-  /// Asks the nodes for a dry run of the bundles that they would get. A machine that is not the node is skipped.
+  /// Asks the nodes for a dry run of the bundles that they would get. A machine that is not the node is
+  /// skipped.
   func previewBundles(for steps: [Name: DeploymentStep]) async -> [Name: NodePreview] {
     let nodes = steps.values.filter { step in
       step.action == .install && step.answer.map(step.node.identityFindings)?.hasErrors == false
@@ -93,8 +94,8 @@ struct ReleaseInspector: Sendable {
     return (previews, findings)
   }
 
-  /// Dry-runs the activation of one system. Only the system itself knows what that does, so it is first built and
-  /// copied into the node's Nix store if it is not there.
+  /// Dry-runs the activation of one system. Only the system itself knows what that does, so it is first built
+  /// and copied into the node's Nix store if it is not there.
   private func previewSystem(for step: DeploymentStep) async throws(ConnectionFailure) -> SystemResult {
     let node = step.node
     let units = step.action == .install ? node.profile.existingUnits : []

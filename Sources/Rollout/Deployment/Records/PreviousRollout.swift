@@ -1,12 +1,12 @@
-internal import FleetAccess
 internal import Diagnostics
 internal import Encodings
+internal import FleetAccess
 internal import Host
 internal import NodeConnections
 internal import RolloutPlanning
 
-/// The record of the last rollout as planning uses it. A damaged record is only a warning unless the rollout is
-/// being resumed, so it never blocks a rollback.
+/// The record of the last rollout as planning uses it. A damaged record is only a warning unless the rollout
+/// is being resumed, so it never blocks a rollback.
 struct PreviousRollout: Sendable {
   private(set) var record: RunRecord?
   private(set) var warnings: Report = .init()
@@ -31,7 +31,8 @@ struct PreviousRollout: Sendable {
     if isResuming { try requireResumableRecord(in: directory) }
   }
 
-  /// Discards the record if another checkout has changed its nodes since. Throws instead if it is being resumed.
+  /// Discards the record if another checkout has changed its nodes since. Throws instead if it is being
+  /// resumed.
   mutating func discardIfOutdated(snapshot: FleetSnapshot, checkout: Checkout) throws {
     guard let change = record?.laterChange(in: snapshot, checkout: checkout) else { return }
     guard !isResuming else {

@@ -1,17 +1,18 @@
-internal import FleetAccess
 internal import Diagnostics
+internal import FleetAccess
 internal import FleetModel
 internal import Host
 internal import NodeConnections
 internal import RolloutPlanning
 
-/// The record of the nodes that `imagegen remove` has taken out of their clusters. The releases of the other nodes
-/// count them until the next rollout.
+/// The record of the nodes that `imagegen remove` has taken out of their clusters. The releases of the other
+/// nodes count them until the next rollout.
 ///
-/// `out/.deploy/FLEET/removed` has a line for each node, with its name and the groups that it voted in. `removed-at`
-/// has the sequence of the profiles at the time.
+/// `out/.deploy/FLEET/removed` has a line for each node, with its name and the groups that it voted in.
+/// `removed-at` has the sequence of the profiles at the time.
 struct RemovalRecord: Sendable {
-  /// The groups that each removed node voted in. If entries are lost, groups count as larger than they are, which is safe.
+  /// The groups that each removed node voted in. If entries are lost, groups count as larger than they are,
+  /// which is safe.
   private(set) var groups: [Name: [Name]] = [:]
   /// The warnings about files that are damaged or unreadable.
   private(set) var warnings: Report = .init()
@@ -51,8 +52,8 @@ struct RemovalRecord: Sendable {
     }
   }
 
-  /// Returns the removals that running releases still count. There are none once all nodes run a later release, which
-  /// another checkout may have deployed.
+  /// Returns the removals that running releases still count. There are none once all nodes run a later
+  /// release, which another checkout may have deployed.
   func groups(stillCountedIn snapshot: FleetSnapshot?) -> [Name: [Name]] {
     guard let snapshot, let sequenceAtRemoval else { return groups }
     let sequences = snapshot.answers.keys.compactMap { snapshot[$0]?.status?.release?.sequence }
@@ -83,6 +84,7 @@ struct RemovalRecord: Sendable {
     if isDamaged { throw .damaged(path: record.path) }
   }
 
+  /// Adds a warning that a file of the record cannot be used.
   private mutating func addWarning(for error: StoredRecord.ReadError, consequence: String, help: String) {
     warnings.add(
       Diagnostic(

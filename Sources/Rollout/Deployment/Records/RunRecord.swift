@@ -1,6 +1,6 @@
-internal import FleetAccess
 internal import Diagnostics
 internal import Encodings
+internal import FleetAccess
 internal import FleetModel
 internal import Host
 internal import NodeConnections
@@ -12,18 +12,18 @@ struct RunRecord: Sendable {
   /// A node that the rollout changes.
   struct Node: Sendable {
     let name: String
-    /// The release it gets, as a digest or a store path.
+    /// The digest or store path of the release that the node gets.
     let digest: String
-    /// The release it had; `nil` for none.
+    /// The digest or store path of the release that the node had, if any.
     let previousDigest: String?
   }
 
   private var nodesByName: [String: Node] = [:]
-  /// Its name in the nodes' history; `nil` in records of earlier versions.
+  /// The rollout's identifier in the nodes' history. It is `nil` in records of earlier versions.
   var rolloutID: String?
   /// Whether all nodes have changed, and the tasks after them have run.
   var isComplete: Bool = false
-  /// Whether a rollback of it has begun.
+  /// Whether a rollback of the rollout has begun.
   var isRolledBack: Bool = false
   /// Whether the stored record had entries that could not be read, and that are left out.
   private(set) var hasDamagedEntries: Bool = false
@@ -48,7 +48,7 @@ struct RunRecord: Sendable {
     if let previous = plan.previousRollout, !previous.nodesByName.isEmpty,
       previous.nodes.allSatisfy({ nodesByName[$0.name]?.digest == $0.digest })
     {
-      // A NixOS system that comes again under another version begins a new one.
+      // Deploying the same NixOS system under another version begins a new rollout.
       let isRenamed = plan.steps.values.contains {
         $0.changesRelease && $0.currentRelease?.digest == $0.targetDigest
       }
@@ -60,15 +60,15 @@ struct RunRecord: Sendable {
   func laterChange(in snapshot: FleetSnapshot, checkout: Checkout) -> NodeChange? {
     snapshot.answers.keys.sorted().lazy.compactMap { name -> NodeChange? in
       guard let entry = self[name], let changes = snapshot[name]?.history.changes,
-        let last = changes.last(where: \.changesRelease),
-        !checkout.hasMade(last),
-        last.run.rollout != rolloutID
+        let lastChange = changes.last(where: \.changesRelease),
+        !checkout.hasMade(lastChange),
+        lastChange.run.rollout != rolloutID
       else { return nil }
-      // A rollout that did not get its leases is in no history: what it found on the node came before it.
-      let isBefore =
+      // A rollout that did not get its leases is in no history. The release that it found is older.
+      let predatesRollout =
         !isComplete && !changes.contains { $0.run.rollout == rolloutID }
-        && last.to.digest == entry.previousDigest
-      return isBefore ? nil : last
+        && lastChange.to.digest == entry.previousDigest
+      return predatesRollout ? nil : lastChange
     }.first
   }
 
@@ -82,6 +82,7 @@ struct RunRecord: Sendable {
       versionKey: "version", supportedVersion: formatVersion, decodingWith: RunRecord.init(json:))
   }
 
+  /// Decodes a stored record, skipping damaged entries. Returns `nil` if it has no list of nodes.
   private init?(json value: JSONValue) {
     guard let nodes = value["nodes"]?.elements else { return nil }
     for node in nodes {

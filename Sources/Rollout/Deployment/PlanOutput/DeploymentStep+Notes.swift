@@ -1,0 +1,35 @@
+internal import Bundles
+internal import FleetAccess
+internal import FleetModel
+internal import NodeConnections
+
+extension DeploymentStep {
+  /// The absolute paths that the step adds, changes or removes.
+  var changedFiles: [String] { effect.map { ($0.added + $0.changed + $0.removed).map { "/" + $0 } } ?? [] }
+
+  /// The names of the secrets that keep their current values in a rollback, although the earlier release had
+  /// other values.
+  var retainedSecrets: [String] {
+    guard let rollbackTarget else { return [] }
+    let recorded = answer?.history.secretsReplaced(since: rollbackTarget.release) ?? []
+    return Set(recorded + node.secrets.names(of: rollbackTarget.details?.replacedSecrets ?? [])).sorted()
+  }
+
+  /// The paths of the secrets that a rollback restores, because only the earlier release has them.
+  var restoredSecrets: [String] {
+    guard let rollbackTarget else { return [] }
+    return rollbackTarget.details?.restoredSecrets ?? answer?.history.secretFiles(
+      onlyOf: rollbackTarget.release) ?? []
+  }
+
+  /// Returns advice for the first of these failed services whose socket is new or changed, or `nil` if there
+  /// is none.
+  func socketAdvice(for services: Set<Name>) -> String? {
+    let service = node.profile.services.first { service in
+      services.contains(service.name.value) && service.socketUnits.contains(where: restartedUnits.contains)
+    }
+    guard let service else { return nil }
+    return
+      "let the program of \(service.name.value) take its socket from systemd or remove `socket`, or fix another cause"
+  }
+}
