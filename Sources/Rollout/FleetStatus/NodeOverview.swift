@@ -1,138 +1,166 @@
-internal import FleetAccess
 internal import Bundles
 internal import Diagnostics
 internal import Encodings
+internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 internal import NodeUnits
 internal import RolloutPlanning
 
-/// One node in `status`: a row for people, an object for programs, and what needs attention.
+/// The status of one node: its row in the table, its JSON object and its findings.
 struct NodeOverview {
-  private(set) var report = Report()
-  private(set) var members: [JSONValue.Member] = []
-  var cells: [String] { [node.name.description, release, health, notes.joined(separator: "; ")] }
+  private(set) var section: StatusSection = .init()
 
   private let node: FleetNode
   private let suggestions: CommandSuggestions
-  private var release = "no release"
-  private var health = ""
-  private var notes: [String] = []
+  private var releaseCell: String = "no release"
+  private var healthCell: String = ""
 
+  /// The node's row in the table: name, release, health and notes.
+  var cells: [String] {
+    [node.name.description, releaseCell, healthCell, section.notes.joined(separator: "; ")]
+  }
+
+  /// Builds the status of a node from its answers.
+  ///
+  /// - Parameter describeSecrets: Called only if the node runs a release and was not removed from its clusters.
   init(
-    _ node: FleetNode, answer: FleetSnapshot.Answer?, secrets: (NodeAnswer) -> SecretOverview,
-    upkeep asked: NodeUpkeep.Answer? = nil, suggestions: CommandSuggestions
+    _ node: FleetNode, answer: FleetSnapshot.Answer?, upkeep: NodeUpkeep.Answer?,
+    suggestions: CommandSuggestions, describeSecrets: (NodeAnswer) -> SecretOverview
   ) {
     self.node = node
     self.suggestions = suggestions
-    add("name", .string(node.name.description))
+    section.addField("name", value: .string(node.name.description))
     switch answer {
     case nil: break
-    case .failure(let failure):
-      report = node.finding(for: failure, suggestions: suggestions)
-      release = "unknown"
-      add("reachable", .bool(failure.fault != nil))
-      if failure.fault != nil { add("readable", .bool(false)) }
-      add("reason", .string(failure.message), note: terminalSafe(failure.message))
+    case .failure(let failure): addConnectionFailure(failure)
     case .success(let answer):
-      report = node.identityFindings(for: answer)
-      report.merge(node.departureFindings(for: answer, suggestions: suggestions))
-      if !report.hasErrors { checkSetup(answer) }
-      add("reachable", .bool(true))
-      add("system", .string(answer.system))
-      describe(answer.history)
-      let arrays = ArrayOverview(node, answer.arrays, suggestions: suggestions)
-      members += arrays.members
-      notes += arrays.notes
-      report.merge(arrays.report)
-      describe(MissingDisks(node, answer: answer, suggestions: suggestions))
-      if answer.isUnmanaged { describe(unmanaged: answer.unmanagedUnits) }
-      guard let status = answer.status, let active = status.release else { return }
-      describe(active, status: status)
+      addHostDetails(from: answer)
+      guard let status = answer.status, let activeRelease = status.release else { return }
+      addActiveRelease(activeRelease, status: status)
+      addActivationState(from: status)
+      addFileIntegrity(from: status)
       guard !answer.isRemoved else {
-        add("removed", .bool(true), note: "removed from its clusters")
+        section.addField("removed", value: .bool(true), note: "removed from its clusters")
         return
       }
-      describeHealth(status)
-      describe(lost: status.lostSettings)
-      if case .failure(let failure) = asked {
-        report.merge(node.finding(for: failure, suggestions: suggestions))
+      addHealth(from: status)
+      addLostKernelSettings(status.lostSettings)
+      addUpkeep(upkeep, failingUnits: answer.failingUnits, status: status)
+      section.append(contentsOf: describeSecrets(answer).section)
+      if answer.needsReboot {
+        section.addField("rebootDue", value: .bool(true), note: "reboot due (deploy --reboot needed)")
       }
-      let upkeep: NodeUpkeep? = try? asked?.get()
-      let jobs = (upkeep?.runs.keys).map { $0.map { $0 + ".service" } } ?? []
-      describe(failing: answer.failingUnits.filter { !status.broken.contains($0) && !jobs.contains($0) })
-      let wear = UpkeepOverview(node, status: status, upkeep, suggestions: suggestions)
-      members += wear.members
-      notes += wear.notes
-      report.merge(wear.report)
-      let secrets = secrets(answer)
-      members += secrets.members
-      notes += secrets.notes
-      report.merge(secrets.report)
-      if answer.needsReboot { add("rebootDue", .bool(true), note: "reboot due (deploy --reboot needed)") }
     }
   }
 
-  private mutating func add(_ key: String, _ value: JSONValue, note: String? = nil) {
-    members.append(.init(key, value))
-    if let note { notes.append(note) }
+  /// Records that the node could not be reached or read, and why.
+  private mutating func addConnectionFailure(_ failure: ConnectionFailure) {
+    section.report = node.finding(for: failure, suggestions: suggestions)
+    releaseCell = "unknown"
+    let isReachable = failure.fault != nil
+    section.addField("reachable", value: .bool(isReachable))
+    if isReachable { section.addField("readable", value: .bool(false)) }
+    section.addField("reason", value: .string(failure.message), note: terminalSafe(failure.message))
   }
 
-  private mutating func checkSetup(_ answer: NodeAnswer) {
-    report.merge(node.distributionFindings(for: answer, suggestions: suggestions))
+  /// Adds the details that need no active release: identity, system, history, disks and unmanaged units.
+  private mutating func addHostDetails(from answer: NodeAnswer) {
+    section.report = node.identityFindings(for: answer)
+    section.report.merge(node.departureFindings(for: answer, suggestions: suggestions))
+    if !section.report.hasErrors { addSetupFindings(from: answer) }
+    section.addField("reachable", value: .bool(true))
+    section.addField("system", value: .string(answer.system))
+    addHistory(answer.history)
+    section.append(contentsOf: ArrayOverview(node, arrays: answer.arrays, suggestions: suggestions).section)
+    addMissingDisks(MissingDisks(node, answer: answer, suggestions: suggestions))
+    if answer.isUnmanaged { addUnmanagedUnits(answer.unmanagedUnits) }
+  }
+
+  /// Adds the node's `UpkeepOverview`, and the failing units that neither it nor the health check reports.
+  private mutating func addUpkeep(_ result: NodeUpkeep.Answer?, failingUnits: [String], status: NodeStatus) {
+    if case .failure(let failure) = result {
+      section.report.merge(node.finding(for: failure, suggestions: suggestions))
+    }
+    let upkeep = try? result?.get()
+    let taskUnits = upkeep?.runs.keys.map { $0 + ".service" } ?? []
+    addFailingUnits(failingUnits.filter { !status.broken.contains($0) && !taskUnits.contains($0) })
+    section.append(
+      contentsOf: UpkeepOverview(node, status: status, upkeep: upkeep, suggestions: suggestions).section)
+  }
+
+  /// Adds findings if the node runs the wrong distribution, or should have a release and has none.
+  private mutating func addSetupFindings(from answer: NodeAnswer) {
+    section.report.merge(node.distributionFindings(for: answer, suggestions: suggestions))
     // A host that was ejected, or set up by hand, does its work without a release.
-    let serves: Bool = answer.isUnmanaged && answer.unmanagedUnits.count == node.fullQuery.units.count
-    guard node.hasRelease, answer.status?.release == nil, !serves else { return }
-    report.merge(
+    let runsAllUnitsUnmanaged =
+      answer.isUnmanaged && answer.unmanagedUnits.count == node.fullQuery.units.count
+    guard node.hasRelease, answer.status?.release == nil, !runsAllUnitsUnmanaged else { return }
+    section.report.merge(
       node.finding(
         HostRules.noRelease, message: "has no release",
         help: "run `\(suggestions.command(.deploy))`, or delete the node's profile if it has left the fleet"))
   }
 
-  private mutating func describe(_ active: NodeStatus.Release, status: NodeStatus) {
-    release = active.version
-    add("release", .string(active.id))
-    add("version", .string(active.version))
-    if let sequence = active.sequence { add("sequence", .integer(sequence)) }
+  /// Adds the release that the node runs, and whether it is the one that was built locally.
+  private mutating func addActiveRelease(_ active: NodeStatus.Release, status: NodeStatus) {
+    releaseCell = active.version
+    section.addField("release", value: .string(active.id))
+    section.addField("version", value: .string(active.version))
+    if let sequence = active.sequence { section.addField("sequence", value: .integer(sequence)) }
     if let built = node.release {
-      add("current", .bool(built.isActive(in: status)))
+      section.addField("current", value: .bool(built.isActive(in: status)))
       if !built.isActive(in: status) {
-        release += built.version == active.version ? ", built again since" : ", built: \(built.version)"
+        releaseCell += built.version == active.version ? ", built again since" : ", built: \(built.version)"
       }
     }
+  }
+
+  /// Adds a pending rollback, the holder of the lease, and whether the node would boot a different system.
+  private mutating func addActivationState(from status: NodeStatus) {
     if let seconds = status.unconfirmed {
-      add("unconfirmedSeconds", .integer(seconds), note: "unconfirmed, rolls back in \(seconds) s")
+      section.addField(
+        "unconfirmedSeconds", value: .integer(seconds), note: "unconfirmed, rolls back in \(seconds) s")
     }
-    if let lease = status.lease { add("heldBy", .string(lease.run), note: "held by \(lease.run)") }
-    if !status.isBootDefault { add("bootDefault", .bool(false), note: "boots another system") }
+    if let lease = status.lease {
+      section.addField("heldBy", value: .string(lease.run), note: "held by \(lease.run)")
+    }
+    if !status.isBootDefault {
+      section.addField("bootDefault", value: .bool(false), note: "boots another system")
+    }
     if !status.isBootDefault, status.unconfirmed == nil {
-      report.merge(
+      section.report.merge(
         node.finding(
           ActivationRules.otherSystem, message: "runs another system than its boot default",
           help:
             "check its boot loader unless an operator did this, then run `\(suggestions.command(.deploy))`"))
     }
+  }
+
+  /// Adds how the node's files differ from the signed release, or why they could not be compared.
+  private mutating func addFileIntegrity(from status: NodeStatus) {
     if let first = status.addedFiles.first {
-      let others: String = status.addedFiles.count > 1 ? " and others" : ""
-      add("addedFiles", .strings(status.addedFiles), note: "added: \(terminalSafe(first))\(others)")
+      let others = status.addedFiles.count > 1 ? " and others" : ""
+      section.addField(
+        "addedFiles", value: .strings(status.addedFiles), note: "added: \(terminalSafe(first))\(others)")
     }
     if status.isInterrupted {
-      add("interrupted", .bool(true), note: "interrupted")
-      report.merge(
+      section.addField("interrupted", value: .bool(true), note: "interrupted")
+      section.report.merge(
         node.finding(
           RolloutRules.interrupted, message: "has an interrupted installation",
           help: "run `\(suggestions.command(.deploy, "--yes"))`"))
     } else if let reason = status.unattested {
-      add("filesUnknown", .string(reason), note: "files not compared")
-      report.merge(
+      section.addField("filesUnknown", value: .string(reason), note: "files not compared")
+      section.report.merge(
         node.finding(
           HostRules.unreadable, message: "cannot compare its files with the release: \(terminalSafe(reason))",
           help: "run `imagegen-install attest` on the node, and repair what it cannot read"))
     } else if let first = status.differences.first {
-      add(
-        "changedFiles", .strings(status.differences),
+      section.addField(
+        "changedFiles", value: .strings(status.differences),
         note: "files changed by hand: \(status.differences.count)")
-      report.merge(
+      section.report.merge(
         node.finding(
           RolloutRules.edited, message: "has files that differ from the signed release, such as \(first)",
           help:
@@ -141,98 +169,119 @@ struct NodeOverview {
     }
   }
 
-  private mutating func describe(_ history: NodeHistory) {
-    if let change = history.activation { add("deployed", change.json, note: change.attribution) }
-    guard let last = history.changes.last else { return }
-    let note = "\(last.action.rawValue) \(last.to.version) \(last.author): \(last.result.text)"
-    add("lastChange", last.json, note: last.result == .done ? nil : terminalSafe(note))
-    // That run may have been killed, or still go on, so this is no finding, and the command only plans.
-    if last.action == .deploy, last.result == .notStarted {
-      notes.append("`\(suggestions.command(.deploy))` shows what is left")
+  /// Adds who deployed the active release, and how the most recent change ended.
+  private mutating func addHistory(_ history: NodeHistory) {
+    if let change = history.activation {
+      section.addField("deployed", value: change.json, note: change.attribution)
+    }
+    guard let lastChange = history.changes.last else { return }
+    let note =
+      "\(lastChange.action.rawValue) \(lastChange.to.version) \(lastChange.author): \(lastChange.result.text)"
+    section.addField(
+      "lastChange", value: lastChange.json, note: lastChange.result == .done ? nil : terminalSafe(note))
+    // That run may have been killed, or may still be running, so this is not a finding, and the
+    // suggested command only plans.
+    if lastChange.action == .deploy, lastChange.result == .notStarted {
+      section.notes.append("`\(suggestions.command(.deploy))` shows what is left")
     }
   }
 
-  private mutating func describe(_ disks: MissingDisks) {
+  /// Reports the data disks that are not mounted, if there are any.
+  private mutating func addMissingDisks(_ disks: MissingDisks) {
     guard !disks.mountPoints.isEmpty else { return }
-    add(
-      "missingMounts", .strings(disks.mountPoints), note: "data disk missing: \(disks.mountPoints.abridged())"
+    section.addField(
+      "missingMounts", value: .strings(disks.mountPoints),
+      note: "data disk missing: \(disks.mountPoints.abridged())"
     )
-    report.merge(disks.report())
+    section.report.merge(disks.report())
   }
 
-  private mutating func describe(unmanaged units: [String]) {
-    health = "running"
-    add("unmanaged", .strings(units), note: "not installed by imagegen: \(units.joined(separator: ", "))")
+  /// Marks the node as running, and lists its units that imagegen did not install.
+  private mutating func addUnmanagedUnits(_ units: [String]) {
+    healthCell = "running"
+    section.addField(
+      "unmanaged", value: .strings(units), note: "not installed by imagegen: \(units.joined(separator: ", "))"
+    )
   }
 
-  private mutating func describe(lost settings: [InstallerStatus.LostSetting]) {
+  /// Reports each sysctl setting whose value on the node differs from the release's.
+  private mutating func addLostKernelSettings(_ settings: [InstallerStatus.LostSetting]) {
     guard !settings.isEmpty else { return }
-    add(
-      "lostSettings", .array(settings.map(\.json)),
+    section.addField(
+      "lostSettings", value: .array(settings.map(\.json)),
       note: "sysctl differs: \(Set(settings.map(\.key)).sorted().abridged())")
-    let again: String = suggestions.command(
+    let reloadCommand = suggestions.command(
       running: "sysctl -p /" + BundleManifest.HostChanges.kernelSettings, on: node.name.description)
     for setting in settings {
-      report.merge(
+      section.report.merge(
         node.finding(
           HostRules.lostSetting, message: "has lost a kernel setting: \(terminalSafe(setting.text))",
           help: setting.file == nil
-            ? "run `\(again)`, or put that value into the profile"
+            ? "run `\(reloadCommand)`, or put that value into the profile"
             : "remove the setting from that file; the next release will also take precedence over it"))
     }
   }
 
-  private mutating func describe(failing units: [String]) {
+  /// Reports failing units, if there are any, with the command that shows the first one's log.
+  private mutating func addFailingUnits(_ units: [String]) {
     guard let first = units.first else { return }
-    add("failingUnits", .strings(units), note: "failing: \(units.abridged())")
-    report.merge(
+    section.addField("failingUnits", value: .strings(units), note: "failing: \(units.abridged())")
+    section.report.merge(
       node.finding(
         ActivationRules.failingUnit, message: "has failing units: \(units.abridged())",
         help: "run `\(suggestions.logsCommand(for: first, on: node.name.description))`"))
   }
 
-  private mutating func describeHealth(_ status: NodeStatus) {
-    let missing = node.profile.existingUnits.filter { unit in
+  /// Adds whether the node is ready, with a finding for each unit that is missing or not ready.
+  private mutating func addHealth(from status: NodeStatus) {
+    let missingUnits = node.profile.existingUnits.filter { unit in
       node.system.isWholeSystem && !status.services.contains { $0.unit == unit }
     }
-    let unready = status.broken + missing
-    health = unready.isEmpty ? "ready" : "not ready"
-    add("ready", .bool(unready.isEmpty))
-    if !unready.isEmpty { add("notReady", .strings(unready)) }
-    for unit in missing {
-      report.merge(
+    let unreadyUnits = status.broken + missingUnits
+    healthCell = unreadyUnits.isEmpty ? "ready" : "not ready"
+    section.addField("ready", value: .bool(unreadyUnits.isEmpty))
+    if !unreadyUnits.isEmpty { section.addField("notReady", value: .strings(unreadyUnits)) }
+    for unit in missingUnits {
+      section.report.merge(
         node.finding(
           ActivationRules.missingUnit, message: "runs a system without \(unit)",
           help: "correct `existing-unit`, or run `\(suggestions.command(.deploy))` if the next system has it")
       )
     }
     for unit in status.broken {
-      let reason = status.services.first { $0.unit == unit }?.reason.map { " (\($0))" } ?? ""
-      if unit.hasSuffix(".service"),
-        !NodeUnits.table(for: node.profile).units.contains(where: { $0.startedNames.contains(unit) }),
-        node.services(withUnits: [unit]).isEmpty
-      {
-        report.merge(
-          node.finding(
-            RolloutRules.unhealthy,
-            message: "is not ready: \(unit)\(reason), which its profile no longer has",
-            help:
-              "if you are moving that service, do not start it here; run `\(suggestions.command(.deploy))` to finish the move"
-          ))
-        continue
-      }
-      // Another release of the checkout may be the one that the node has just given up.
-      let start: String? =
-        node.release?.isActive(in: status) == true
-        ? suggestions.command(.deploy)
-        : node.services(withUnits: [unit]).min().map {
-          suggestions.restartCommand(for: $0.description, on: node.name.description)
-        }
-      report.merge(
-        node.finding(
-          RolloutRules.unhealthy, message: "is not ready: \(unit)\(reason)",
-          help: "run `\(suggestions.logsCommand(for: unit, on: node.name.description))`"
-            + (start.map { "; `\($0)` starts it again" } ?? "")))
+      section.report.merge(finding(forUnreadyUnit: unit, status: status))
     }
+  }
+
+  /// Returns the finding for a unit that is not ready, with advice on whether and how to start it.
+  private func finding(forUnreadyUnit unit: String, status: NodeStatus) -> Report {
+    let reason = status.services.first { $0.unit == unit }?.reason.map { " (\($0))" } ?? ""
+    if isServiceAbsentFromProfile(unit: unit) {
+      return node.finding(
+        RolloutRules.unhealthy,
+        message: "is not ready: \(unit)\(reason), which its profile no longer has",
+        help:
+          "if you are moving that service, do not start it here; run `\(suggestions.command(.deploy))` to finish the move"
+      )
+    }
+    let startAdvice = startCommand(for: unit, status: status).map { "; `\($0)` starts it again" } ?? ""
+    return node.finding(
+      RolloutRules.unhealthy, message: "is not ready: \(unit)\(reason)",
+      help: "run `\(suggestions.logsCommand(for: unit, on: node.name.description))`" + startAdvice)
+  }
+
+  /// Returns whether `unit` is a service unit that the node's current profile does not define.
+  private func isServiceAbsentFromProfile(unit: String) -> Bool {
+    unit.hasSuffix(".service")
+      && !NodeUnits.table(for: node.profile).units.contains { $0.startedNames.contains(unit) }
+      && node.services(withUnits: [unit]).isEmpty
+  }
+
+  /// Returns the imagegen command to suggest for starting `unit` again, if there is one.
+  private func startCommand(for unit: String, status: NodeStatus) -> String? {
+    if node.release?.isActive(in: status) == true { return suggestions.command(.deploy) }
+    // The checkout has a different release, which may be the one that the node has just rolled back from.
+    guard let service = node.services(withUnits: [unit]).min() else { return nil }
+    return suggestions.restartCommand(for: service.description, on: node.name.description)
   }
 }

@@ -1,120 +1,84 @@
-internal import FleetAccess
 internal import Diagnostics
 internal import Encodings
+internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
 
-/// What `status` says of a node's leaders, disks, packages, outdated processes and scheduled tasks.
+/// The status of a node's leader roles, file systems, packages, outdated processes and scheduled tasks.
 struct UpkeepOverview {
-  private(set) var report: Report = Report()
-  private(set) var members: [JSONValue.Member] = []
-  private(set) var notes: [String] = []
+  private(set) var section: StatusSection = .init()
 
-  init(_ node: FleetNode, status: NodeStatus, _ upkeep: NodeUpkeep?, suggestions: CommandSuggestions) {
-    let led: [Name] = node.services(ledIn: status).sorted()
-    if !led.isEmpty { add("leads", .strings(led.map(\.description)), note: "leads \(led.listed)") }
+  private let node: FleetNode
+  private let suggestions: CommandSuggestions
+
+  /// Builds the node's maintenance status. Without `upkeep`, it only lists the services that the node leads.
+  init(_ node: FleetNode, status: NodeStatus, upkeep: NodeUpkeep?, suggestions: CommandSuggestions) {
+    self.node = node
+    self.suggestions = suggestions
+    let ledServices = node.services(ledIn: status).sorted()
+    if !ledServices.isEmpty {
+      section.addField(
+        "leads", value: .strings(ledServices.map(\.description)), note: "leads \(ledServices.listed)")
+    }
     guard let upkeep else { return }
-    let space: SpaceOverview = SpaceOverview(node, upkeep, suggestions: suggestions)
-    members.append(space.member)
-    notes += space.notes
-    report.merge(space.report)
+    section.append(contentsOf: SpaceOverview(node, upkeep: upkeep, suggestions: suggestions).section)
+    addPackages(from: upkeep)
+    addOutdatedServices(from: upkeep)
+    addScheduledTasks(from: upkeep)
+  }
+
+  /// Adds the installed package versions, and any finding about the node's source of security updates.
+  private mutating func addPackages(from upkeep: NodeUpkeep) {
     if let updates = SecurityUpdates(of: node.profile) {
-      report.merge(updates.report(on: node, suites: upkeep.suites, suggestions: suggestions))
+      section.report.merge(updates.report(on: node, suites: upkeep.suites, suggestions: suggestions))
     }
-    if !upkeep.versions.isEmpty {
-      add(
-        "packages",
-        JSONValue.object(upkeep.versions.map { JSONValue.Member($0.key, .string($0.value)) }).sorted)
-    }
-    let outdated: [Name] = node.services(withUnits: upkeep.outdated).sorted()
-    if !outdated.isEmpty {
-      add("outdated", .strings(upkeep.outdated), note: "restart due: \(outdated.listed)")
-    }
-    for service in outdated {
-      report.merge(
+    guard !upkeep.versions.isEmpty else { return }
+    let versions = upkeep.versions.map { JSONValue.Member($0.key, .string($0.value)) }
+    section.addField("packages", value: JSONValue.object(versions).sorted)
+  }
+
+  /// Reports the services that need a restart because their program or a library was deleted or replaced.
+  private mutating func addOutdatedServices(from upkeep: NodeUpkeep) {
+    let services = node.services(withUnits: upkeep.outdated).sorted()
+    guard !services.isEmpty else { return }
+    section.addField("outdated", value: .strings(upkeep.outdated), note: "restart due: \(services.listed)")
+    for service in services {
+      section.report.merge(
         node.finding(
           StackRules.outdated,
           message: "runs \(service) with a program or library that has been deleted or replaced",
           help: "run `\(suggestions.restartCommand(for: service.description)) --yes`"))
     }
-    var rows: [JSONValue] = []
+  }
+
+  /// Adds the last run of each scheduled task, with a finding for each one that failed.
+  private mutating func addScheduledTasks(from upkeep: NodeUpkeep) {
+    var objects: [JSONValue] = []
     for service in node.profile.services {
       for task in service.tasks {
-        let unit: String = service.unitName(of: task)
-        guard let run = upkeep.runs[unit] else { continue }
-        rows.append(
-          describe(
-            run, upkeep.goodRuns[unit], of: "\(service.name.value).\(task.name)", unit: unit, on: node,
-            suggestions: suggestions))
+        let unit = service.unitName(of: task)
+        guard let lastRun = upkeep.runs[unit] else { continue }
+        let overview = ScheduledTaskOverview(
+          name: "\(service.name.value).\(task.name)", unit: unit, lastRun: lastRun,
+          lastSuccess: upkeep.goodRuns[unit])
+        section.notes.append(overview.note)
+        section.report.merge(overview.failureFindings(on: node, suggestions: suggestions))
+        objects.append(overview.json)
       }
     }
-    if !rows.isEmpty { add("tasks", .array(rows)) }
+    if !objects.isEmpty { section.addField("tasks", value: .array(objects)) }
   }
 
-  private mutating func add(_ key: String, _ value: JSONValue, note: String? = nil) {
-    members.append(.init(key, value))
-    if let note { notes.append(note) }
-  }
-
-  private mutating func describe(
-    _ run: NodeUpkeep.Run, _ good: NodeUpkeep.GoodRun?, of task: String, unit: String,
-    on node: FleetNode, suggestions: CommandSuggestions
-  ) -> JSONValue {
-    let time: String = run.time ?? "an unknown time"
-    let words: String =
-      switch run.result {
-      case .never: good == nil ? "has not run yet" : "waits for its timer"
-      case .running: "runs since \(time)"
-      case .done: "succeeded at \(time)"
-      case .failed: "failed at \(time)"
-      case .unknown: "ran at \(time), before the last boot"
-      }
-    let lack: String = run.result == .never || run.result == .done ? "" : ", no good run is known"
-    let age: String = good.map { ", last good run \(Self.text(ofSeconds: $0.age)) ago" } ?? lack
-    notes.append(terminalSafe("\(task) \(words)\(age)"))
-    let end: JSONValue? = good.map { .string(Timestamp(secondsSince1970: $0.end).text) }
-    let seconds: JSONValue? = good.map { .integer($0.age) }
-    if run.result == .failed, run.isManual {
-      report.merge(
-        node.finding(
-          StackRules.failedSchedule, message: "has failed in a manual run of the task \(task)",
-          help:
-            "fix the cause, then run `\(suggestions.command(runningTask: task, on: node.name.description))` again"
-        ))
-    } else if run.result == .failed {
-      let there = { (command: String) in
-        suggestions.command(running: "\(command) \(unit).service", on: node.name.description)
-      }
-      report.merge(
-        node.finding(
-          StackRules.failedSchedule, message: "has failed in the scheduled task \(task)",
-          help:
-            "run `\(suggestions.logsCommand(for: unit + ".service", on: node.name.description))`, and `\(there("systemctl start"))` once it is fixed"
-        ))
-    }
-    return .object([
-      "name": .string(task), "result": .string(run.result.rawValue), "time": run.time.map { .string($0) },
-      "next": run.next.map { .string($0) }, "lastGood": end, "lastGoodAgeSeconds": seconds,
-    ])
-  }
-
-  private static func text(ofSeconds seconds: Int) -> String {
-    let units: [(length: Int, name: String)] = [(86_400, "day"), (3600, "hour"), (60, "minute")]
-    let unit: (length: Int, name: String) = units.first { seconds >= 2 * $0.length } ?? (1, "second")
-    return countPhrase(seconds / unit.length, noun: unit.name)
-  }
-
-  /// A line for each package of which the nodes have several versions.
-  static func differences(_ upkeep: [Name: NodeUpkeep]) -> [String] {
+  /// Returns a line for each package whose version differs between nodes, naming the nodes of each version.
+  static func packageVersionDifferences(in upkeep: [Name: NodeUpkeep]) -> [String] {
     Set(upkeep.values.flatMap(\.versions.keys)).sorted().compactMap { package in
-      let nodes: [String?: [Name]] = Dictionary(grouping: upkeep.keys.sorted()) {
-        upkeep[$0]?.versions[package]
+      let nodesByVersion = Dictionary(grouping: upkeep.keys.sorted()) { upkeep[$0]?.versions[package] }
+      let phrases = nodesByVersion.compactMap { version, names in
+        version.map { "\($0) on \(names.abridged)" }
       }
-      let parts: [String] = nodes.compactMap { version, names in version.map { "\($0) on \(names.abridged)" }
-      }.sorted()
-      return parts.count < 2
-        ? nil : terminalSafe("package \(package): " + parts.joined(separator: "; "))
+      guard phrases.count > 1 else { return nil }
+      return terminalSafe("package \(package): " + phrases.sorted().joined(separator: "; "))
     }
   }
 }

@@ -1,26 +1,26 @@
-/// Makes lines of the pieces in which output arrives.
+/// Splits output that arrives in chunks into lines.
 struct LineBuffer {
-  /// A line that has grown longer is passed on in parts.
-  private static let limit = 16 << 20
+  /// A line that grows beyond this many bytes is returned in parts.
+  private static let maximumLineLength: Int = 16 << 20
 
-  private var open: [UInt8] = []
+  private var partialLine: [UInt8] = []
 
-  /// The lines that this piece completes, without their ends.
-  mutating func takeLines(afterAppending piece: [UInt8]) -> [[UInt8]] {
+  /// Appends a chunk, then removes and returns the complete lines, without their newlines.
+  mutating func takeLines(afterAppending chunk: [UInt8]) -> [[UInt8]] {
     var lines: [[UInt8]] = []
-    var rest = piece[...]
-    while let end = rest.firstIndex(of: 10) {
-      lines.append(open + rest[..<end])
-      open = []
+    var rest = chunk[...]
+    while let end = rest.firstIndex(of: .newline) {
+      lines.append(partialLine + rest[..<end])
+      partialLine = []
       rest = rest[(end + 1)...]
     }
-    open += rest
-    return open.count > Self.limit ? lines + flush() : lines
+    partialLine += rest
+    return partialLine.count > Self.maximumLineLength ? lines + flush() : lines
   }
 
-  /// The last line, if it had no end.
+  /// Empties the buffer, and returns the unterminated last line if there is one.
   mutating func flush() -> [[UInt8]] {
-    defer { open = [] }
-    return open.isEmpty ? [] : [open]
+    defer { partialLine = [] }
+    return partialLine.isEmpty ? [] : [partialLine]
   }
 }

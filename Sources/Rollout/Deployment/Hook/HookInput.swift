@@ -1,6 +1,6 @@
-public import FleetAccess
 public import Diagnostics
 public import Encodings
+public import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
@@ -85,6 +85,7 @@ public struct HookInput: Sendable {
     ])
   }
 
+  /// Returns the value of the document's `action` field for a kind of rollout.
   private func actionName(of goal: DeploymentOptions.Goal) -> String {
     switch goal {
     case .release: "deploy"

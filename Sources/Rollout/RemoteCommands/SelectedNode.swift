@@ -1,37 +1,38 @@
-public import FleetAccess
 public import Diagnostics
+public import FleetAccess
 public import FleetModel
 internal import Host
 internal import NodeConnections
 
-/// A running node that an operator has named, with the connections of its fleet.
+/// A running node that the operator has selected, with the connections of its fleet.
 public struct SelectedNode: Sendable {
-  /// `NODE`, or `FLEET/NODE` among nodes of several fleets.
+  /// The node's name in output: `NODE`, or `FLEET/NODE` among nodes of several fleets.
   public let label: String
   let node: FleetNode
   let shell: NodeShell
   let suggestions: CommandSuggestions
-  /// Whether it was named itself, and not by its fleet.
+  /// Whether the operator named the node itself, rather than its fleet.
   let isSelectedByName: Bool
 
-  /// - Parameter isAmongFleets: Whether nodes of other fleets are chosen, too.
-  public init(
-    _ name: Name, of fleet: ConnectedFleet, isSelectedByName isNamed: Bool,
-    includesFleetInLabel isAmongFleets: Bool
-  )
+  /// Looks up a node of `fleet` by name. Throws if there is none.
+  ///
+  /// - Parameter includesFleetInLabel: Pass `true` if nodes of other fleets are selected too.
+  public init(_ name: Name, of fleet: ConnectedFleet, isSelectedByName: Bool, includesFleetInLabel: Bool)
     throws
   {
     node = try fleet.node(named: name.description)
-    label = isAmongFleets ? node.identity : name.description
-    (shell, suggestions, self.isSelectedByName) = (fleet.shell, fleet.suggestions, isNamed)
+    label = includesFleetInLabel ? node.identity : name.description
+    shell = fleet.shell
+    suggestions = fleet.suggestions
+    self.isSelectedByName = isSelectedByName
   }
 
-  /// For commands whose messages lose their secrets on the node.
+  /// Returns a shell that can redact secrets from the output of commands before it leaves the node.
   func makeRedactingShell() async throws(ConnectionFailure) -> NodeShell {
     try await shell.able(toBlankOn: node.host) { (try? node.loadInstaller()) ?? [] }
   }
 
-  /// Gives the operator a shell, or runs a command, as ssh does. The result is its exit status.
+  /// Opens a login shell on the node or runs `command`, as ssh does, and returns the exit status.
   public func logIn(command: [String]) async throws -> Checked<Int32> {
     do throws(ConnectionFailure) {
       return Checked(try await shell.logIn(to: node.host, command: command))
@@ -43,7 +44,9 @@ public struct SelectedNode: Sendable {
 }
 
 extension [SelectedNode] {
-  /// Does something on all of them at once: none waits for another one's end, which a command need not have.
+  /// Runs `body` concurrently with each index and node, and returns the results in order.
+  ///
+  /// Concurrency is unlimited, because a command may never end and must not keep other nodes waiting.
   func mapAllAtOnce<Value: Sendable>(_ body: @escaping @Sendable (Int, SelectedNode) async -> Value) async
     -> [Value]
   {
