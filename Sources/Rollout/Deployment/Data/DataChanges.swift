@@ -3,78 +3,90 @@ internal import Encodings
 internal import FleetModel
 internal import NodeConnections
 
-/// The data directories that get a service in a rollout and those that lose theirs, as the nodes have them.
+/// The data directories that gain or lose their service in a rollout, with their contents on the nodes.
 struct DataChanges: Sendable {
   struct Directory: Sendable {
     let node: Name
     let path: String
     let content: DirectoryContent
-    /// Whether the node's active release has it.
+    /// Whether the node's active release uses the directory.
     let isInUse: Bool
 
     var lastWriteDescription: String { "last written at " + Timestamp(secondsSince1970: content.newest).text }
   }
 
-  /// Those that the next release has, and the active one has not.
+  /// The directories that the next release uses and the active one does not.
   var gained: [Directory] = []
-  /// Those with data that no service of their node's profile has, also on nodes that do not change.
+  /// The directories with data that no service in their node's profile uses, even on nodes that do not change.
   var leftBehind: [Directory] = []
-  /// Why it is not known what a node has.
+  /// The reason for each node whose directories could not be inspected.
   var inspectionErrors: [Name: String] = [:]
-  /// With the answers of the nodes that were asked only for this.
-  var snapshot: FleetSnapshot = FleetSnapshot()
+  /// The nodes' answers, including those of nodes that were queried only for their data.
+  var snapshot: FleetSnapshot = .init()
 
-  /// Those that hold what another one leaves behind.
+  /// The gained directories that hold a copy of a directory that is left behind.
   var copies: [Directory] {
-    gained.filter { new in leftBehind.contains { new.content.isCopy(of: $0.content) } }
+    gained.filter { directory in leftBehind.contains { directory.content.isCopy(of: $0.content) } }
   }
 
+  /// Returns the paths with data that the node's active release uses and its next release does not.
   func pathsLeftBehind(on node: Name) -> [String] {
     leftBehind.filter { $0.node == node && $0.isInUse }.map(\.path)
   }
+
+  /// Returns the paths of the directories that the node starts to use, and that have no data.
   func emptyGainedPaths(on node: Name) -> [String] {
     gained.filter { $0.node == node && isEmpty($0) }.map(\.path)
   }
+
+  /// Returns the directories that the node starts to use, and that already have data.
   func gainedDirectoriesWithData(on node: Name) -> [Directory] {
     gained.filter { $0.node == node && !isEmpty($0) }
   }
 
-  /// What is left behind further inside is not where the service looks.
-  func isEmpty(_ new: Directory) -> Bool {
-    let inner: [Directory] = leftBehind.filter {
-      $0.node == new.node && $0.content.place.hasPrefix(new.content.place + "/")
+  /// Returns whether a gained directory has no files. Subdirectories that are left behind do not count,
+  /// because the service does not look there.
+  func isEmpty(_ directory: Directory) -> Bool {
+    let subdirectories = leftBehind.filter { other in
+      other.node == directory.node && other.content.place.hasPrefix(directory.content.place + "/")
     }
-    return new.content.files <= inner.reduce(0) { $0 + $1.content.files }
+    return directory.content.files <= subdirectories.map(\.content.files).reduce(0, +)
   }
 
-  /// The directories whose data a new one may be meant to have, the likeliest first.
-  func possibleSources(of new: Directory) -> [Directory] {
-    let namesakes: [Directory] = leftBehind.filter { $0.path == new.path }.sorted {
-      $0.content.newest > $1.content.newest
+  /// Returns the directories that are left behind and whose data may belong in `target`, the likeliest first.
+  func possibleSources(of target: Directory) -> [Directory] {
+    let sourcesAtSamePath = leftBehind.filter { $0.path == target.path }
+      .sorted { $0.content.newest > $1.content.newest }
+    guard isEmpty(target) else {
+      return sourcesAtSamePath.prefix(1).filter { target.content.lags(behind: $0.content) }
     }
-    guard isEmpty(new) else { return namesakes.prefix(1).filter { new.content.lags(behind: $0.content) } }
-    let rivals: [Directory] = gained.filter { $0.node == new.node }
-    let others: [Directory] = leftBehind.filter { old in
-      old.isInUse && old.path != new.path && !rivals.contains { $0.content.isCopy(of: old.content) }
+    let targetsOnNode = gained.filter { $0.node == target.node }
+    let otherSources = leftBehind.filter { source in
+      source.isInUse && source.path != target.path
+        && !targetsOnNode.contains { $0.content.isCopy(of: source.content) }
     }
-    let ranked: [(old: Directory, rank: [Int])] = others.map { old in
-      let own: [Int] = new.likeness(to: old)
-      let suitsAnother: Bool = rivals.contains { own.lexicographicallyPrecedes($0.likeness(to: old)) }
-      return (old, [suitsAnother ? 0 : 1] + own)
+    let rankedSources = otherSources.map { source -> (source: Directory, rank: [Int]) in
+      let scores = target.similarityScores(to: source)
+      let suitsAnotherTarget = targetsOnNode.contains { other in
+        scores.lexicographicallyPrecedes(other.similarityScores(to: source))
+      }
+      return (source, [suitsAnotherTarget ? 0 : 1] + scores)
     }
-    return namesakes + ranked.sorted { $1.rank.lexicographicallyPrecedes($0.rank) }.map(\.old)
+    return sourcesAtSamePath
+      + rankedSources.sorted { $1.rank.lexicographicallyPrecedes($0.rank) }.map(\.source)
   }
 }
 
 extension DataChanges.Directory {
-  /// What two have in common, the weightiest first. It decides only which one a help line names first.
-  fileprivate func likeness(to other: Self) -> [Int] {
-    let (own, theirs): ([Substring], [Substring]) = (
-      path.split(separator: "/"), other.path.split(separator: "/")
-    )
-    let parts: Int = zip(own, theirs).count { $0 == $1 }
-    let end: Int = Array(zip(path.reversed(), other.path.reversed())).prefix { $0 == $1 }.count
-    let start: Int = Array(zip(path, other.path)).prefix { $0 == $1 }.count
-    return [path == other.path ? 1 : 0, node == other.node ? 1 : 0, parts, start + end]
+  /// Returns scores for how similar the paths and nodes of two directories are, the most significant first.
+  ///
+  /// They decide only which directory a help text names first.
+  fileprivate func similarityScores(to other: Self) -> [Int] {
+    let equalComponents = zip(path.split(separator: "/"), other.path.split(separator: "/")).count { $0 == $1 }
+    let prefixLength = Array(zip(path, other.path)).prefix { $0 == $1 }.count
+    let suffixLength = Array(zip(path.reversed(), other.path.reversed())).prefix { $0 == $1 }.count
+    return [
+      path == other.path ? 1 : 0, node == other.node ? 1 : 0, equalComponents, prefixLength + suffixLength,
+    ]
   }
 }

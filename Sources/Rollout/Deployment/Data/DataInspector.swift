@@ -35,7 +35,7 @@ struct DataInspector: Sendable {
     -> DataChanges
   {
     var changes = DataChanges(snapshot: snapshot)
-    let found = await nodes.mapConcurrently { node in
+    let changesByNode = await nodes.mapConcurrently { node in
       do throws(ConnectionFailure) {
         guard let answer = try snapshot.answers[node.name]?.get() else { return DataChanges() }
         return try await inspectNode(node, answer: answer, step: steps[node.name], soughtPaths: soughtPaths)
@@ -45,10 +45,10 @@ struct DataInspector: Sendable {
         return DataChanges(inspectionErrors: [node.name: error.message])
       }
     }
-    for nodeChanges in nodes.compactMap({ found[$0.name] }) {
+    for nodeChanges in nodes.compactMap({ changesByNode[$0.name] }) {
       changes.gained += nodeChanges.gained
       changes.leftBehind += nodeChanges.leftBehind
-      changes.inspectionErrors.merge(nodeChanges.inspectionErrors) { $1 }
+      changes.inspectionErrors.merge(nodeChanges.inspectionErrors) { _, new in new }
     }
     return changes
   }
@@ -56,9 +56,7 @@ struct DataInspector: Sendable {
   /// Asks a node what is in the data directories that it gains or loses.
   private func inspectNode(
     _ node: FleetNode, answer: NodeAnswer, step: DeploymentStep?, soughtPaths: Set<String>
-  )
-    async throws(ConnectionFailure) -> DataChanges
-  {
+  ) async throws(ConnectionFailure) -> DataChanges {
     var reportedPaths = answer.status == nil ? [] : answer.status?.directories
     if reportedPaths == nil, let installer = try? node.loadInstaller() {
       reportedPaths = try await fleet.shell.directories(asking: installer, on: node.host)
@@ -72,12 +70,12 @@ struct DataInspector: Sendable {
     guard let contents else {
       return DataChanges(inspectionErrors: [node.name: "cannot read its data: \(outcome.message)"])
     }
-    let all = zip(gained + lost, contents).map {
-      DataChanges.Directory(node: node.name, path: $0, content: $1, isInUse: active.contains($0))
+    let directories = zip(gained + lost, contents).map { path, content in
+      DataChanges.Directory(node: node.name, path: path, content: content, isInUse: active.contains(path))
     }
     return DataChanges(
-      gained: Array(all.prefix(gained.count)),
-      leftBehind: all.suffix(lost.count).filter { !$0.content.isEmpty })
+      gained: Array(directories.prefix(gained.count)),
+      leftBehind: directories.suffix(lost.count).filter { !$0.content.isEmpty })
   }
 
   /// Returns the data directories that a step adds to those of the active release, and the ones that it
@@ -87,9 +85,7 @@ struct DataInspector: Sendable {
   /// release does too.
   private func changedDirectories(
     of node: FleetNode, active: Set<String>, in step: DeploymentStep?, soughtPaths: Set<String>
-  )
-    -> (gained: [String], lost: [String])
-  {
+  ) -> (gained: [String], lost: [String]) {
     if let step, let target = step.rollbackTarget {
       guard let kept = target.details?.directories ?? step.systemPreview?.directories else { return ([], []) }
       return (
@@ -103,12 +99,9 @@ struct DataInspector: Sendable {
     let staying =
       node.system.isWholeSystem
       ? step?.systemPreview?.directories ?? active.subtracting(soughtPaths).sorted() : []
-    return (
-      step?.action == .install ? declared.intersection(written).subtracting(active).sorted() : [],
-      active.union(soughtPaths).subtracting(written).subtracting(staying).filter {
-        !node.profile.writes(around: $0)
-      }
-      .sorted()
-    )
+    let gained = step?.action == .install ? declared.intersection(written).subtracting(active) : []
+    let unused = active.union(soughtPaths).subtracting(written).subtracting(staying)
+    let lost = unused.filter { !node.profile.writes(around: $0) }
+    return (gained.sorted(), lost.sorted())
   }
 }

@@ -6,64 +6,75 @@ internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
 
-/// What a `restore` task is to bring back in a rollout.
+/// The data that a `restore` task brings back from a backup during a rollout.
 struct PlannedRestore: Sendable {
   let scope: RestoreScope
-  /// Names of the data that the node lacks; all, if the node could not tell.
+  /// The names of the data that the node lacks, or of all data in the scope if that is unknown.
   let missingData: [String]
 
-  /// Directories alone are filled before the switch, so that a restore which fails leaves no unit behind.
+  /// Returns the restore tasks for the data that a step's node lacks.
+  ///
+  /// A task that only fills directories runs before the switch, so that a failure leaves no unit behind.
   static func tasks(of step: DeploymentStep) -> [PlannedTask] {
-    var units: Set<String> = []
-    return step.node.profile.restoreScopes.compactMap { scope -> PlannedTask? in
-      let lacking: [String] = scope.data.map(\.name).filter { step.effect?.lackingData.contains($0) ?? true }
-      let tasks: [NodeTask] = step.node.services.filter { $0.name == scope.service }.flatMap(\.tasks)
-      guard !lacking.isEmpty, let task = tasks.first(where: { $0.declaration.trigger == .restore }) else {
-        return nil
-      }
-      units.formUnion(step.node.services.filter { scope.running.contains($0.name) }.flatMap(\.units))
-      return PlannedTask(
-        task: task, node: step.node,
-        timing: units.isEmpty ? .before([step.node.name]) : .duringSwitch(afterUnits: units.sorted()),
-        restore: PlannedRestore(scope: scope, missingData: lacking))
+    let node = step.node
+    var plannedTasks: [PlannedTask] = []
+    var awaitedUnits: Set<String> = []
+    for scope in node.profile.restoreScopes {
+      let missingData = scope.data.map(\.name).filter { step.effect?.lackingData.contains($0) ?? true }
+      let serviceTasks = node.services.filter { $0.name == scope.service }.flatMap(\.tasks)
+      guard !missingData.isEmpty, let task = serviceTasks.first(where: { $0.declaration.trigger == .restore })
+      else { continue }
+      awaitedUnits.formUnion(node.services.filter { scope.running.contains($0.name) }.flatMap(\.units))
+      plannedTasks.append(
+        PlannedTask(
+          task: task, node: node,
+          timing: awaitedUnits.isEmpty
+            ? .before([node.name]) : .duringSwitch(afterUnits: awaitedUnits.sorted()),
+          restore: PlannedRestore(scope: scope, missingData: missingData)))
     }
+    return plannedTasks
   }
 
-  /// A directory can be kept from the script, and a running database cannot.
+  /// Reports an error if the task could overwrite a database that already has its data.
+  ///
+  /// A directory can be protected from the task's script, but a running database cannot.
   func overwriteFindings(for task: NodeTask, on node: FleetNode, suggestions: CommandSuggestions) -> Report {
-    let serving: [String] = scope.data.compactMap(\.unit).filter { !missingData.contains($0) }
-    guard !serving.isEmpty else { return Report() }
+    let unitsWithData = scope.data.compactMap(\.unit).filter { !missingData.contains($0) }
+    guard !unitsWithData.isEmpty else { return Report() }
     return node.finding(
       DataRules.notRestored,
       message:
-        "lacks only \(missingData.abridged()), and task \(task.name) could overwrite the data of \(serving.abridged())",
+        "lacks only \(missingData.abridged()), and task \(task.name) could overwrite the data of \(unitsWithData.abridged())",
       help: "copy that data to the node yourself, or run `\(suggestions.retry(with: .startEmpty))`")
   }
 
-  /// The node has the last word on what is restored.
+  /// Runs the restore task for the data that the node confirms is still missing, and marks it as restored.
   func run(_ task: NodeTask, release: String?, on node: FleetNode, context: ExecutionContext)
     async throws(ConnectionFailure) -> Report
   {
-    let (waiting, begun) = try await context.shell.beginRestore(
+    let (pendingData, beginOutcome) = try await context.shell.beginRestore(
       of: missingData, run: context.runName.text, on: node.host)
-    for warning in begun.warnings { context.log(warning, on: node) }
-    guard begun.isDone, !waiting.isEmpty else {
-      return context.findings(for: begun, on: node, message: "cannot begin the restore")
+    for warning in beginOutcome.warnings { context.log(warning, on: node) }
+    guard beginOutcome.isDone, !pendingData.isEmpty else {
+      return context.findings(for: beginOutcome, on: node, message: "cannot begin the restore")
     }
-    var report: Report = PlannedRestore(scope: scope, missingData: waiting).overwriteFindings(
+    let confirmedRestore = PlannedRestore(scope: scope, missingData: pendingData)
+    let overwriteReport = confirmedRestore.overwriteFindings(
       for: task, on: node, suggestions: context.suggestions)
-    guard !report.hasErrors else { return report }
-    let directories: [String] = scope.directories.filter(waiting.contains)
-    let served: [String] = node.profile.restoreScopes.flatMap(\.directories).filter { other in
-      !directories.contains { ($0 + "/").hasPrefix(other + "/") }
+    guard !overwriteReport.hasErrors else { return overwriteReport }
+
+    let restoredDirectories = scope.directories.filter(pendingData.contains)
+    let readOnlyDirectories = node.profile.restoreScopes.flatMap(\.directories).filter { directory in
+      !restoredDirectories.contains { ($0 + "/").hasPrefix(directory + "/") }
     }
-    report = await context.runTask(
-      task, invocation: .init(release: release, readOnlyDirectories: served), arguments: directories, on: node
-    )
-    guard !report.hasErrors else { return report }
-    let finished: NodeShell.Outcome = try await context.shell.finishRestore(
-      of: waiting, run: context.runName.text, on: node.host)
-    if finished.isDone { context.log("has restored \(waiting.abridged())", on: node) }
-    return context.findings(for: finished, on: node, message: "cannot finish the restore")
+    let taskReport = await context.runTask(
+      task, invocation: .init(release: release, readOnlyDirectories: readOnlyDirectories),
+      arguments: restoredDirectories, on: node)
+    guard !taskReport.hasErrors else { return taskReport }
+
+    let finishOutcome = try await context.shell.finishRestore(
+      of: pendingData, run: context.runName.text, on: node.host)
+    if finishOutcome.isDone { context.log("has restored \(pendingData.abridged())", on: node) }
+    return context.findings(for: finishOutcome, on: node, message: "cannot finish the restore")
   }
 }

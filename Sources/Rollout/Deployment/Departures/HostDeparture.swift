@@ -7,55 +7,56 @@ internal import NodeConnections
 internal import RolloutPlanning
 internal import SecretStore
 
-/// Takes imagegen off one host that has answered, with or without its services.
+/// Removes imagegen from one reachable host, with or without its services.
 struct HostDeparture: Sendable {
   let kind: DeparturePlan.Kind
   @Indirect private(set) var node: FleetNode
-  /// `nil` if nothing of imagegen is there, or the node cannot tell.
+  /// The installer's plan, or `nil` if imagegen is not on the host or planning has failed.
   private(set) var plan: DeparturePlan?
-  private(set) var report: Report = Report()
+  /// The errors that prevent the departure.
+  private(set) var report: Report = .init()
 
-  init(
-    _ kind: DeparturePlan.Kind, node: FleetNode, answer: NodeAnswer, in fleet: ConnectedFleet
-  )
-    async throws
+  /// Asks the installer on the node to plan a removal or an ejection, without executing it.
+  init(_ kind: DeparturePlan.Kind, node: FleetNode, answer: NodeAnswer, in fleet: ConnectedFleet) async throws
   {
-    (self.kind, self.node) = (kind, node)
-    let suggestions: CommandSuggestions = fleet.suggestions
-    guard answer.installer != nil || answer.identity != nil || answer.hasKeys || answer.departure != nil
-    else { return }
+    self.kind = kind
+    self.node = node
+    let isManaged =
+      answer.installer != nil || answer.identity != nil || answer.hasKeys || answer.departure != nil
+    guard isManaged else { return }
+    let suggestions = fleet.suggestions
     if answer.departure != kind { report = node.departureFindings(for: answer, suggestions: suggestions) }
     guard !report.hasErrors,
       let prerequisites = try NodePrerequisites.load(for: [node], store: fleet.secrets)[node.name]?.get()
-    else {
-      return
-    }
-    let said: (plan: DeparturePlan?, outcome: NodeShell.Outcome)
+    else { return }
+    let installer = prerequisites.replacesInstaller(of: answer) ? prerequisites.installer : []
     do throws(ConnectionFailure) {
-      said = try await fleet.shell.plan(
-        kind, asking: prerequisites.replacesInstaller(of: answer) ? prerequisites.installer : [],
-        on: node.host)
+      let (plan, outcome) = try await fleet.shell.plan(kind, asking: installer, on: node.host)
+      self.plan = plan
+      if plan == nil {
+        report = node.finding(
+          RolloutRules.refused, message: "refuses to \(kind.rawValue) its release: \(outcome.message)",
+          help: Self.help(for: outcome.refusals.first, suggestions: suggestions))
+      }
     } catch {
       report = node.finding(for: error, suggestions: suggestions)
-      return
     }
-    plan = said.plan
-    guard plan == nil else { return }
-    let refusal: NodeRefusal? = said.outcome.refusals.first
-    // A departure has no --skip.
-    let repair: String =
-      "restore the file on the node, or roll out a new release with "
-      + "`\(suggestions.command(.deploy, "--skip", NodeRule.edit.rawValue))`; then run `\(suggestions.retry)`"
-    report = node.finding(
-      RolloutRules.refused, message: "refuses to \(kind.rawValue) its release: \(said.outcome.message)",
-      help: refusal?.rule == .edit
-        ? repair : refusal?.help(using: suggestions) ?? "fix the cause, then run `\(suggestions.retry)`"
-    )
   }
 
-  /// The lines below its step in a plan.
+  /// Returns the help text for the error with which the installer has refused the departure.
+  private static func help(for error: NodeRefusal?, suggestions: CommandSuggestions) -> String {
+    guard error?.rule == .edit else {
+      return error?.help(using: suggestions) ?? "fix the cause, then run `\(suggestions.retry)`"
+    }
+    // Unlike a rollout, a departure has no --skip.
+    return "restore the file on the node, or roll out a new release with "
+      + "`\(suggestions.command(.deploy, "--skip", NodeRule.edit.rawValue))`; then run `\(suggestions.retry)`"
+  }
+
+  /// The installer's plan as indented lines, which follow the host's step in the text of a plan.
   var details: String { (plan?.lines ?? []).map { "     \(terminalSafe($0))\n" }.joined() }
 
+  /// Runs the removal or the ejection on the node, and returns its errors. Does nothing without a plan.
   func execute(context: ExecutionContext) async -> Report {
     guard plan != nil else { return Report() }
     context.log(kind == .remove ? "stops its services, and loses its release" : "gets plain files", on: node)

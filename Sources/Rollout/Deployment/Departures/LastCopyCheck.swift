@@ -6,51 +6,27 @@ internal import NodeConnections
 internal import RolloutPlanning
 internal import SecretStore
 
-/// Keeps a removal from deleting a secret that the store lacks. Certificates of the fleet's CAs can be issued again.
+/// Checks that removing a node does not delete the last copy of a secret. Certificates of the fleet's CAs do
+/// not count, because they can be issued again.
 struct LastCopyCheck {
-  /// With its secrets read.
+  /// The node, with its secrets loaded.
   let node: FleetNode
   let answer: NodeAnswer
   let fleet: ConnectedFleet
 
-  /// - Parameter discarded: Names of the secrets that may be lost.
-  func report(discarding discarded: [String]) -> Report {
+  /// Reports each secret of the node whose value the store lacks, and warns of each unneeded `--discard-secret`.
+  ///
+  /// - Parameter discardedNames: The names of the secrets that the operator accepts losing.
+  func report(discarding discardedNames: [String]) -> Report {
     guard let history = node.secretHistory(from: answer) else {
       return node.secretHistoryFindings(for: answer)
     }
-    var lacking: [String: SecretHistory.Mark] = [:]
-    var declared: Set<String> = []
-    for (path, file) in history.files {
-      let known: DeliveredFile? = node.secrets.files(at: [path]).first
-      if let known {
-        guard known.declaration != nil, known.digest.map(history.mark(digest:)) != file.mark else { continue }
-        lacking[known.name] = file.mark
-        declared.insert(known.name)
-      } else if let key = file.key, SecretFile(key)?.isPrivate ?? !path.hasSuffix(".crt") {
-        lacking[SecretFile(key)?.name ?? path] = file.mark
-      }
+    let missing = findSecretsMissingFromStore(in: history)
+    var report = Report()
+    for name in missing.all.subtracting(discardedNames).sorted() {
+      report.merge(lastCopyError(for: name, isDeclared: missing.declared.contains(name)))
     }
-    // The profiles may have dropped or renamed a secret that the store still has.
-    let store: SecretFolder = fleet.secrets
-    for file in lacking.isEmpty ? [] : (try? store.files()) ?? [] {
-      guard let mark = (try? store.read(file)).map(history.mark(of:)) else { continue }
-      lacking = lacking.filter { $0.value != mark }
-    }
-    let suggestions: CommandSuggestions = fleet.suggestions
-    var report: Report = Report()
-    for name in lacking.keys.sorted() where !discarded.contains(name) {
-      let recovery: String =
-        declared.contains(name)
-        ? "run `\(suggestions.recoverCommand(forSecret: name))` to copy it into the secret store"
-        : "declare it in fleet.yaml again, and copy it with `\(imagegen: .secretsRecover)`"
-      report.merge(
-        node.finding(
-          DepartureRules.lastCopy, message: "has a value of \(name) that \(store.path) lacks",
-          help:
-            "\(recovery); if nothing needs it any more, run `\(suggestions.retry) --discard-secret \(shellWord(name))`"
-        ))
-    }
-    for name in discarded where lacking[name] == nil {
+    for name in discardedNames where !missing.all.contains(name) {
       report.merge(
         node.finding(
           DepartureRules.lastCopy,
@@ -58,5 +34,45 @@ struct LastCopyCheck {
           help: "remove the option", severity: .warning))
     }
     return report
+  }
+
+  /// Returns the names of the node's secrets whose values are nowhere in the store, and the subset that the
+  /// profiles still declare.
+  private func findSecretsMissingFromStore(in history: SecretHistory) -> (
+    all: Set<String>, declared: Set<String>
+  ) {
+    var marksByName: [String: SecretHistory.Mark] = [:]
+    var declaredNames: Set<String> = []
+    for (path, file) in history.files {
+      if let expected = node.secrets.files(at: [path]).first {
+        guard expected.declaration != nil, expected.digest.map(history.mark(digest:)) != file.mark else {
+          continue
+        }
+        marksByName[expected.name] = file.mark
+        declaredNames.insert(expected.name)
+      } else if let key = file.key, SecretFile(key)?.isPrivate ?? !path.hasSuffix(".crt") {
+        marksByName[SecretFile(key)?.name ?? path] = file.mark
+      }
+    }
+    guard !marksByName.isEmpty else { return ([], []) }
+    // The profiles may have dropped or renamed a secret that the store still has.
+    let storeFiles = (try? fleet.secrets.files()) ?? []
+    let storedMarks = Set(storeFiles.compactMap { (try? fleet.secrets.read($0)).map(history.mark(of:)) })
+    let missingNames = Set(marksByName.filter { !storedMarks.contains($0.value) }.keys)
+    return (missingNames, declaredNames.intersection(missingNames))
+  }
+
+  /// Returns the error that the store lacks the node's value of a secret, with help to recover or discard it.
+  private func lastCopyError(for secret: String, isDeclared: Bool) -> Report {
+    let suggestions = fleet.suggestions
+    let recoveryHelp =
+      isDeclared
+      ? "run `\(suggestions.recoverCommand(forSecret: secret))` to copy it into the secret store"
+      : "declare it in fleet.yaml again, and copy it with `\(imagegen: .secretsRecover)`"
+    return node.finding(
+      DepartureRules.lastCopy, message: "has a value of \(secret) that \(fleet.secrets.path) lacks",
+      help:
+        "\(recoveryHelp); if nothing needs it any more, run `\(suggestions.retry) --discard-secret \(shellWord(secret))`"
+    )
   }
 }

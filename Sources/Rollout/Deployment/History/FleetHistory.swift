@@ -6,65 +6,81 @@ internal import NodeConnections
 internal import RolloutPlanning
 internal import Bundles
 
-/// What the nodes of a fleet remember, merged.
+/// The merged deployment histories of a fleet's nodes.
 public struct FleetHistory: Sendable {
-  /// Nodes that cannot be asked.
-  public private(set) var report = Report()
-  private let fleet: Name
-  private var nodes: [(name: Name, answer: NodeAnswer, kept: [NodeStatus.Release])] = []
+  /// A node that has answered.
+  private struct Node {
+    let name: Name
+    let answer: NodeAnswer
+    /// The releases that the node can roll back to.
+    let keptReleases: [NodeStatus.Release]
 
-  /// Asks these nodes.
+    /// A phrase that names the active version and the kept ones.
+    var releaseSummary: String {
+      let active = answer.status?.release?.version ?? "no release"
+      let kept = keptReleases.map(answer.history.label).joined(separator: ", ")
+      return "\(active) is active" + (kept.isEmpty ? "" : "; kept for a rollback: \(kept)")
+    }
+  }
+
+  /// The findings about nodes that cannot be queried.
+  public private(set) var report: Report = .init()
+  private let fleetName: Name
+  private var nodes: [Node] = []
+
+  /// Queries the named nodes for their histories and the releases that they keep.
   public init(querying names: [Name], in fleet: ConnectedFleet) async {
-    self.fleet = fleet.name
-    let chosen = Set(names)
-    let asked = fleet.nodes.filter { chosen.contains($0.name) }
-    let snapshot = await FleetSnapshot(querying: asked, shell: fleet.shell)
-    let kept = await RollbackResolver(fleet: fleet, snapshot: snapshot).fetchKeptReleases(on: asked)
-    for node in asked {
+    fleetName = fleet.name
+    let selectedNames = Set(names)
+    let selectedNodes = fleet.nodes.filter { selectedNames.contains($0.name) }
+    let snapshot = await FleetSnapshot(querying: selectedNodes, shell: fleet.shell)
+    let resolver = RollbackResolver(fleet: fleet, snapshot: snapshot)
+    let keptReleases = await resolver.fetchKeptReleases(on: selectedNodes)
+    for node in selectedNodes {
       switch snapshot.answers[node.name] {
       case nil: break
       case .failure(let failure): report.merge(node.finding(for: failure, suggestions: fleet.suggestions))
-      case .success(let answer):
-        let identity = node.identityFindings(for: answer)
-        report.merge(identity)
-        if !identity.hasErrors, answer.status?.release != nil, kept[node.name] == nil {
-          report.merge(
-            node.finding(
-              HistoryRules.notKept, message: "cannot list the releases that it keeps",
-              help: "run `imagegen-install releases` on the node to see why", severity: .warning))
-        }
-        let usable = (kept[node.name] ?? []).filter { $0.details?.problem == nil }.map(\.release)
-        if !identity.hasErrors { nodes.append((node.name, answer, usable)) }
+      case .success(let answer): addNode(node, answer: answer, keptReleases: keptReleases[node.name])
       }
     }
   }
 
-  /// A line for the nodes that run and keep the same versions.
-  public var text: String {
-    let states = nodes.map { node in
-      let active = node.answer.status?.release?.version ?? "no release"
-      let kept = node.kept.map(node.answer.history.label).joined(separator: ", ")
-      return (
-        name: node.name, text: "\(active) is active" + (kept.isEmpty ? "" : "; kept for a rollback: \(kept)")
-      )
+  /// Adds a node's history unless the machine has the wrong identity. Warns if its kept releases are unknown.
+  private mutating func addNode(_ node: FleetNode, answer: NodeAnswer, keptReleases: [RollbackTarget]?) {
+    let identityFindings = node.identityFindings(for: answer)
+    report.merge(identityFindings)
+    guard !identityFindings.hasErrors else { return }
+    if answer.status?.release != nil, keptReleases == nil {
+      report.merge(
+        node.finding(
+          HistoryRules.notKept, message: "cannot list the releases that it keeps",
+          help: "run `imagegen-install releases` on the node to see why", severity: .warning))
     }
-    let lines = states.grouped(by: \.text).map {
-      terminalSafe("\($0.map(\.name).listed): \($0[0].text)")
-    }
-    let runs = Set(nodes.flatMap(\.answer.history.changes).map(\.run.id)).count
-    return "\(fleet): \(countPhrase(runs, noun: "run")) recorded\n" + lines.map { "  \($0)\n" }.joined()
+    let usableReleases = (keptReleases ?? []).filter { $0.details?.problem == nil }.map(\.release)
+    nodes.append(Node(name: node.name, answer: answer, keptReleases: usableReleases))
   }
 
-  /// A heading, then a row for each run and result, the latest run first.
+  /// The number of recorded runs, and a line for each group of nodes that run and keep the same versions.
+  public var text: String {
+    let lines = nodes.grouped(by: \.releaseSummary).map { group in
+      terminalSafe("\(group.map(\.name).listed): \(group[0].releaseSummary)")
+    }
+    let runCount = Set(nodes.flatMap(\.answer.history.changes).map(\.run.id)).count
+    return "\(fleetName): \(countPhrase(runCount, noun: "run")) recorded\n"
+      + lines.map { "  \($0)\n" }.joined()
+  }
+
+  /// The history as a table: a heading, then a row for each run and result, with the latest run first.
   public var rows: [[String]] {
     let changes = nodes.flatMap { node in
       node.answer.history.changes.reversed().map { (node: node.name, change: $0) }
     }
     let runs = changes.grouped(by: \.change.run.id).sorted { $0[0].change.time > $1[0].change.time }
     let rows = runs.flatMap { run in
-      run.grouped { Self.cells(of: $0.change) }.map { same -> [String] in
-        [run[0].change.date] + Self.cells(of: same[0].change) + [
-          same.map(\.node).listed, same[0].change.reason ?? "",
+      run.grouped { Self.cells(of: $0.change) }.map { group -> [String] in
+        let change = group[0].change
+        return [run[0].change.date] + Self.cells(of: change) + [
+          group.map(\.node).listed, change.reason ?? "",
         ]
       }
     }
@@ -72,6 +88,7 @@ public struct FleetHistory: Sendable {
     return rows.isEmpty ? [] : [heading] + rows.map { $0.map(terminalSafe) }
   }
 
+  /// Returns the table cells with the action, version, commit, operator and result of a change.
   private static func cells(of change: NodeChange) -> [String] {
     [
       change.action.rawValue, change.to.version, change.commit?.text ?? "-", change.run.operatorName,
@@ -79,12 +96,14 @@ public struct FleetHistory: Sendable {
     ]
   }
 
-  /// An object for each node that has answered.
+  /// The history as JSON, with an object for each node that has answered.
   public var jsonObjects: [JSONValue] {
     nodes.map { node in
       .object([
-        "fleet": .string(fleet.description), "name": .string(node.name.description),
-        "active": node.answer.status?.release?.json, "kept": .array(node.kept.map(\.json)),
+        "fleet": .string(fleetName.description),
+        "name": .string(node.name.description),
+        "active": node.answer.status?.release?.json,
+        "kept": .array(node.keptReleases.map(\.json)),
         "history": .array(node.answer.history.changes.reversed().map(\.json)),
       ])
     }

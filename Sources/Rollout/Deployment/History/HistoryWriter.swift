@@ -24,9 +24,10 @@ struct HistoryWriter: Sendable {
 
   /// Records each node's step before the first node changes. The switches then record their own progress.
   func recordPlan() async {
-    let hasTasks = plan.hasFinalTasks
+    let hasFinalTasks = plan.hasFinalTasks
     await recordEvents(on: changingNodes) { node in
-      plan.steps[node.name].flatMap { change(of: $0, hasTasks: hasTasks) }.map(HistoryEvent.planned)
+      plan.steps[node.name].flatMap { historyEntry(for: $0, hasFinalTasks: hasFinalTasks) }.map(
+        HistoryEvent.planned)
     }
   }
 
@@ -46,7 +47,7 @@ struct HistoryWriter: Sendable {
 
   /// Adds the event that `makeEvent` returns to the history of each node. A failure is only logged.
   private func recordEvents(
-    on nodes: [FleetNode], _ makeEvent: @escaping @Sendable (FleetNode) -> HistoryEvent?
+    on nodes: [FleetNode], makeEvent: @escaping @Sendable (FleetNode) -> HistoryEvent?
   ) async {
     _ = await nodes.mapConcurrently { node in
       guard let event = makeEvent(node) else { return }
@@ -58,28 +59,16 @@ struct HistoryWriter: Sendable {
   }
 
   /// Returns the history entry for a step, or `nil` if the step does not switch the node.
-  private func change(of step: DeploymentStep, hasTasks: Bool) -> NodeChange? {
+  private func historyEntry(for step: DeploymentStep, hasFinalTasks: Bool) -> NodeChange? {
     guard step.needsSwitch, let release = step.targetRelease, step.answer != nil else { return nil }
-    let action: NodeChange.Action =
-      if step.rollbackTarget != nil {
-        .rollback
-      } else if step.action == .upgrade {
-        .upgrade
-      } else if case .restart = step.action {
-        .restart
-      } else if step.changesRelease {
-        .deploy
-      } else {
-        step.changedSecrets.isEmpty ? .repair : .secrets
-      }
-    var change = NodeChange(run, action, from: step.currentRelease, to: release)
+    var change = NodeChange(run, historyAction(for: step), from: step.currentRelease, to: release)
     change.commit = plan.commit(of: step)
     let delivery = SecretDelivery(step)
     change.secrets = delivery.files.filter { $0.stored != nil && delivery.replacesValue(of: $0) }.names
-    let declared = delivery.files.filter { $0.declaration != nil }
+    let declaredFiles = delivery.files.filter { $0.declaration != nil }
     for file in delivery.files {
       let sources = Set(file.source?.files ?? [])
-      let names = declared.filter { $0.stored.map { sources.contains($0) } == true }.names
+      let names = declaredFiles.filter { $0.stored.map(sources.contains) == true }.names
       if !names.isEmpty { change.secretFiles[file.path] = names }
     }
     if step.action == .install {
@@ -87,7 +76,16 @@ struct HistoryWriter: Sendable {
       change.addresses = plan.moves.addressRecords[step.node.name] ?? [:]
       change.logins = Set(step.node.loginKeys.map(\.fingerprint)).sorted()
     }
-    change.owesTasks = hasTasks && step.sendsSecrets
+    change.owesTasks = hasFinalTasks && step.sendsSecrets
     return change
+  }
+
+  /// Returns the kind of action under which the history lists a step.
+  private func historyAction(for step: DeploymentStep) -> NodeChange.Action {
+    if step.rollbackTarget != nil { return .rollback }
+    if step.action == .upgrade { return .upgrade }
+    if case .restart = step.action { return .restart }
+    if step.changesRelease { return .deploy }
+    return step.changedSecrets.isEmpty ? .repair : .secrets
   }
 }

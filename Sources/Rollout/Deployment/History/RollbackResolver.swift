@@ -29,20 +29,25 @@ struct RollbackResolver: Sendable {
   ) {
     var report = Report()
     let selectedNodes = fleet.nodes.filter { options.nodes.contains($0.name) }
-    let kept = await fetchKeptReleases(on: selectedNodes)
-    let scope = RollbackScope(snapshot: snapshot, keptReleases: kept, usesSequences: !fleet.model.hasOwnFlake)
-    let (moves, wanted): ([RollbackScope.Move], String) =
-      switch options.rollbackDestination {
-      case .beforeLastRollout:
-        (
-          scope.movesUndoingLastRollout(localRecord: previousRollout),
-          "the release that it ran before the rollout"
-        )
-      case .previous: (scope.movesToPreviousRelease(among: options.nodes), "a release before the active one")
-      case .version(let version): (scope.moves(toVersion: version), "release \(version)")
-      }
-    let moving = Set(moves.map(\.node))
-    var targets = moves.reduce(into: [Name: RollbackTarget]()) { $0[$1.node] = $1.target }
+    let keptReleases = await fetchKeptReleases(on: selectedNodes)
+    let scope = RollbackScope(
+      snapshot: snapshot, keptReleases: keptReleases, usesSequences: !fleet.model.hasOwnFlake)
+    let moves: [RollbackScope.Move]
+    let targetDescription: String
+    switch options.rollbackDestination {
+    case .beforeLastRollout:
+      moves = scope.movesUndoingLastRollout(localRecord: previousRollout)
+      targetDescription = "the release that it ran before the rollout"
+    case .previous:
+      moves = scope.movesToPreviousRelease(among: options.nodes)
+      targetDescription = "a release before the active one"
+    case .version(let version):
+      moves = scope.moves(toVersion: version)
+      targetDescription = "release \(version)"
+    }
+    let movingNodes = Set(moves.map(\.node))
+    var targets: [Name: RollbackTarget] = [:]
+    for move in moves { targets[move.node] = move.target }
     for node in selectedNodes {
       guard let answer = snapshot[node.name] else {
         if options.rollbackDestination == .beforeLastRollout {
@@ -52,17 +57,19 @@ struct RollbackResolver: Sendable {
         }
         continue
       }
-      guard moving.contains(node.name), !node.identityFindings(for: answer).hasErrors else { continue }
+      guard movingNodes.contains(node.name), !node.identityFindings(for: answer).hasErrors else { continue }
       report.merge(
         availabilityFindings(
-          on: node, to: targets[node.name], wanted: wanted, kept: kept[node.name], history: answer.history))
+          on: node, target: targets[node.name], targetDescription: targetDescription,
+          keptReleases: keptReleases[node.name], history: answer.history))
       if let target = targets[node.name] {
-        report.merge(revivedSecretFindings(on: node, by: target, answer: answer))
+        report.merge(revivedSecretFindings(on: node, target: target, answer: answer))
       }
     }
     return (targets, report)
   }
 
+  /// The help that says how to deploy an older state again when a rollback is impossible.
   private var redeploymentAdvice: String {
     fleet.model.hasOwnFlake
       ? "revert the change in the flake, and run `\(fleet.suggestions.command(.deploy))`"
@@ -70,17 +77,20 @@ struct RollbackResolver: Sendable {
   }
 
   /// Reports replaced values of secrets that a rollback to `target` would bring back.
-  private func revivedSecretFindings(on node: FleetNode, by target: RollbackTarget, answer: NodeAnswer)
+  private func revivedSecretFindings(on node: FleetNode, target: RollbackTarget, answer: NodeAnswer)
     -> Report
   {
     var causes = answer.history.secretFiles(onlyOf: target.release).compactMap { path in
       let names = answer.history.replacedSecrets(in: path).joined(separator: ", ")
       return names.isEmpty ? nil : "its \(path) has a replaced value of \(names)"
     }
-    let values = node.secretHistory(from: answer)?.entries ?? [:]
-    for (active, returning) in answer.history.otherReadings(of: target.release)
-    where values[returning].flatMap({ values[active]?.replacedValues.contains($0.value) }) == true {
-      causes.append("it reads a replaced value of \(SecretFile(active)?.name ?? active) under a former name")
+    let entries = node.secretHistory(from: answer)?.entries ?? [:]
+    for (activeKey, targetKey) in answer.history.otherReadings(of: target.release) {
+      guard let targetValue = entries[targetKey]?.value,
+        entries[activeKey]?.replacedValues.contains(targetValue) == true
+      else { continue }
+      let name = SecretFile(activeKey)?.name ?? activeKey
+      causes.append("it reads a replaced value of \(name) under a former name")
     }
     return causes.reduce(into: Report()) { report, cause in
       report.merge(
@@ -92,18 +102,18 @@ struct RollbackResolver: Sendable {
 
   /// Reports an error if the node does not keep a usable copy of the target release.
   ///
-  /// - Parameter wanted: The description of that release in the message.
+  /// - Parameter targetDescription: The description of that release in the message.
   private func availabilityFindings(
-    on node: FleetNode, to target: RollbackTarget?, wanted: String, kept: [RollbackTarget]?,
+    on node: FleetNode, target: RollbackTarget?, targetDescription: String, keptReleases: [RollbackTarget]?,
     history: NodeHistory
   ) -> Report {
-    guard let kept else {
+    guard let keptReleases else {
       return node.finding(
         HistoryRules.notKept, message: "cannot list the releases that it keeps",
         help: "run `imagegen-install releases` on the node to see why")
     }
     guard let target else {
-      let usable = kept.filter { $0.details?.problem == nil }.map(\.release)
+      let usable = keptReleases.filter { $0.details?.problem == nil }.map(\.release)
       let versions = terminalSafe(usable.map(history.label).joined(separator: ", "))
       // No commit leads to a system that the node had before its first rollout.
       let stepwiseAdvice =
@@ -111,7 +121,7 @@ struct RollbackResolver: Sendable {
         ? "run `\(fleet.suggestions.command(.rollback))`, which rolls back one system each time; or " : ""
       return node.finding(
         HistoryRules.notKept,
-        message: "does not keep \(wanted)" + (versions.isEmpty ? "" : ", only \(versions)"),
+        message: "does not keep \(targetDescription)" + (versions.isEmpty ? "" : ", only \(versions)"),
         help: stepwiseAdvice + redeploymentAdvice + "; or leave the node out with --without \(node.name)")
     }
     guard let problem = target.details?.problem else { return Report() }

@@ -2,133 +2,173 @@ internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 
-/// Which nodes a rollback changes, and the release that each should return to.
+/// Decides which nodes a rollback changes, and which release each of them returns to.
 struct RollbackScope {
+  /// The rollback of one node.
+  struct Move {
+    let node: Name
+    /// The release to return to, or `nil` if the node no longer keeps it.
+    let target: RollbackTarget?
+  }
+
   /// A node that runs a release.
   private struct Node {
     let name: Name
-    let active: NodeStatus.Release
-    let floor: Int
+    let activeRelease: NodeStatus.Release
+    /// The lowest sequence that the node accepts, or 0 if sequences do not order the releases.
+    let sequenceFloor: Int
     let history: NodeHistory
-    let kept: [RollbackTarget]
+    let keptReleases: [RollbackTarget]
 
     var lastDeployment: NodeChange? { history.changes.last { $0.action == .deploy } }
+    var confirmedReleaseChanges: [NodeChange] {
+      history.changes.filter { $0.isConfirmed && $0.changesRelease }
+    }
 
-    /// What it ran before the active release came; never a release that it has returned from.
-    var predecessor: RollbackTarget? {
-      if let origin = history.origin { return kept.first { $0.release.isSame(as: origin.from) } }
-      return kept.first {
-        $0.release.sequence ?? 0 <= active.sequence ?? .max && history.rollback(from: $0.release) == nil
+    /// The sequence of the active release. An unconfirmed NixOS system has it only in the history.
+    var activeSequence: Int { activeRelease.sequence ?? history.origin?.to.sequence ?? 0 }
+
+    /// The kept release that ran before the active one was deployed. It is never one that was rolled back.
+    var previousRelease: RollbackTarget? {
+      if let origin = history.origin { return keptReleases.first { $0.release.isSame(as: origin.from) } }
+      return keptReleases.first { target in
+        (target.release.sequence ?? 0) <= (activeRelease.sequence ?? .max)
+          && history.rollback(from: target.release) == nil
       }
     }
-  }
 
-  /// A node, and its release unless it no longer has that.
-  typealias Move = (node: Name, target: RollbackTarget?)
+    var moveToPreviousRelease: Move { Move(node: name, target: previousRelease) }
+
+    /// Returns whether `version` is the version of a release, or names the clean commit that it came from.
+    func isRelease(_ release: NodeStatus.Release, namedBy version: String) -> Bool {
+      if release.version == version { return true }
+      guard let commit = history.deployment(of: release)?.commit else { return false }
+      return !commit.isDirty && commit.matches(name: version)
+    }
+  }
 
   private let nodes: [Node]
-  /// Whether sequences order the releases. Otherwise only the history does, whatever sequences the nodes once had.
-  private let isNumbered: Bool
+  /// Whether sequences order the releases. Otherwise only the history does, even if nodes once had sequences.
+  private let usesSequences: Bool
 
-  init(snapshot: FleetSnapshot, keptReleases kept: [Name: [RollbackTarget]], usesSequences isNumbered: Bool) {
-    self.isNumbered = isNumbered
+  /// Creates the scope from the nodes of the snapshot that run a release and have not been removed.
+  init(snapshot: FleetSnapshot, keptReleases: [Name: [RollbackTarget]], usesSequences: Bool) {
+    self.usesSequences = usesSequences
     nodes = snapshot.answers.keys.sorted().compactMap { name in
       guard let answer = snapshot[name], !answer.isRemoved, let status = answer.status,
-        let active = status.release
+        let release = status.release
       else { return nil }
       return Node(
-        name: name, active: active, floor: isNumbered ? status.floor : 0, history: answer.history,
-        kept: kept[name] ?? [])
+        name: name, activeRelease: release, sequenceFloor: usesSequences ? status.floor : 0,
+        history: answer.history, keptReleases: keptReleases[name] ?? [])
     }
   }
 
+  /// Returns a rollback to the named version or commit for each node that does not run it already.
   func moves(toVersion version: String) -> [Move] {
-    if !isNumbered, let moves = moves(toRolloutOf: version) { return moves }
-    let isMeant = { (release: NodeStatus.Release, node: Node) -> Bool in
-      let commit: NodeChange.Commit? = node.history.deployment(of: release)?.commit
-      return release.version == version || commit?.isDirty == false && commit?.matches(name: version) == true
-    }
-    return nodes.filter { !isMeant($0.active, $0) }.map { node in
-      (node.name, node.kept.first { isMeant($0.release, node) })
+    if !usesSequences, let moves = moves(toRolloutOf: version) { return moves }
+    return nodes.filter { !$0.isRelease($0.activeRelease, namedBy: version) }.map { node in
+      Move(node: node.name, target: node.keptReleases.first { node.isRelease($0.release, namedBy: version) })
     }
   }
 
-  /// A commit or a system's hash stands for the rollout that brought it. A node that this left alone returns to what it
-  /// ran then.
-  private func moves(toRolloutOf word: String) -> [Move]? {
-    let done = { (node: Node) in node.history.changes.filter { $0.isConfirmed && $0.changesRelease } }
-    let isMeant = { (change: NodeChange) in
-      change.action == .deploy && (change.to.version == word || change.commit?.matches(name: word) == true)
-    }
-    guard let rollout = nodes.flatMap(done).filter(isMeant).max(by: { $0.time < $1.time }) else { return nil }
-    return nodes.compactMap { node -> Move? in
-      let own = done(node).last { isMeant($0) || $0.run.rollout == rollout.run.rollout }
-      guard let wanted = own?.to ?? done(node).first(where: { $0.time > rollout.time })?.from,
-        !wanted.isSame(as: node.active)
-      else { return nil }
-      return (node.name, node.kept.first { $0.release.isSame(as: wanted) })
-    }
-  }
-
-  /// Only the nodes with the newest release go back, so a fleet that runs two ends up with one.
-  func movesToPreviousRelease(among names: Set<Name>) -> [Move] {
-    let chosen = nodes.filter { names.contains($0.name) }
-    // An unconfirmed NixOS system has its sequence only in the history.
-    let sequence = { (node: Node) in node.active.sequence ?? node.history.origin?.to.sequence ?? 0 }
-    let highest = chosen.map(sequence).max()
-    var newest = chosen.filter { !isNumbered || sequence($0) == highest }
-    let amendments = newest.compactMap(\.history.origin).filter {
-      !isNumbered || $0.from?.sequence == $0.to.sequence
-    }
-    if let latest = amendments.max(by: { $0.time < $1.time }) {
-      newest.removeAll { $0.history.origin?.sharesRollout(with: latest) != true }
-    }
-    return newest.map { ($0.name, $0.predecessor) }
-  }
-
-  /// The nodes that still run what the last rollout brought. So a second attempt goes no further back.
+  /// Returns the rollbacks to the fleet's state after the rollout of `version`, or `nil` if there was none.
   ///
-  /// - Parameter record: This checkout's last rollout, unless another checkout has changed the nodes since.
-  func movesUndoingLastRollout(localRecord record: RunRecord?) -> [Move] {
-    let deployments = nodes.compactMap(\.lastDeployment)
-    // After `--allow-downgrade` the highest sequence is not the last one.
-    let downgrade = deployments.max { $0.time < $1.time }.flatMap {
-      isNumbered && ($0.to.sequence ?? 0) < ($0.from?.sequence ?? 0) ? $0 : nil
+  /// A node that the rollout left alone returns to the release that it ran at that time.
+  ///
+  /// - Parameter version: A commit, or the hash of a NixOS system.
+  private func moves(toRolloutOf version: String) -> [Move]? {
+    let deploysVersion = { (change: NodeChange) in
+      change.action == .deploy
+        && (change.to.version == version || change.commit?.matches(name: version) == true)
     }
-    let latest =
-      downgrade
-      ?? deployments.max {
-        isNumbered ? ($0.to.sequence ?? 0, $0.time) < ($1.to.sequence ?? 0, $1.time) : $0.time < $1.time
-      }
-    if let record, isOnlyWitness(record) {
-      return nodes.compactMap { node -> Move? in
-        guard let entry = record[node.name], entry.digest == node.active.digest,
-          let former = entry.previousDigest
-        else { return nil }
-        return (node.name, node.kept.first { $0.release.digest == former } ?? node.predecessor)
-      }
+    let deployments = nodes.flatMap(\.confirmedReleaseChanges).filter(deploysVersion)
+    guard let deployment = deployments.latest else { return nil }
+    return nodes.compactMap { node in
+      let changes = node.confirmedReleaseChanges
+      let ownChange = changes.last { deploysVersion($0) || $0.run.rollout == deployment.run.rollout }
+      let nextChange = changes.first { $0.time > deployment.time }
+      guard let release = ownChange?.to ?? nextChange?.from, !release.isSame(as: node.activeRelease)
+      else { return nil }
+      return Move(node: node.name, target: node.keptReleases.first { $0.release.isSame(as: release) })
     }
-    let floor = nodes.map(\.floor).max() ?? 0
-    guard let latest, downgrade != nil || latest.to.sequence ?? 0 >= floor else {
-      // The newest release was installed by hand, or by a version without a history.
-      return nodes.filter { $0.active.sequence ?? 0 == floor && $0.history.activation?.action != .rollback }
-        .map { ($0.name, $0.predecessor) }
+  }
+
+  /// Returns a rollback to the previous release for those of the named nodes that run the newest release.
+  ///
+  /// The other nodes stay, so that a fleet which runs two releases ends up with one.
+  func movesToPreviousRelease(among names: Set<Name>) -> [Move] {
+    let selectedNodes = nodes.filter { names.contains($0.name) }
+    let highestSequence = selectedNodes.map(\.activeSequence).max()
+    var newestNodes = selectedNodes.filter { !usesSequences || $0.activeSequence == highestSequence }
+    let changesOrderedByTime = newestNodes.compactMap(\.history.origin).filter { change in
+      !usesSequences || change.from?.sequence == change.to.sequence
+    }
+    if let latest = changesOrderedByTime.latest {
+      newestNodes.removeAll { $0.history.origin?.sharesRollout(with: latest) != true }
+    }
+    return newestNodes.map(\.moveToPreviousRelease)
+  }
+
+  /// Returns a rollback for each node that still runs the release of the last rollout. A second attempt
+  /// therefore goes no further back.
+  ///
+  /// - Parameter localRecord: This checkout's last rollout, unless another checkout has changed the nodes since.
+  func movesUndoingLastRollout(localRecord: RunRecord?) -> [Move] {
+    if let localRecord, isKnownOnlyLocally(localRecord) { return moves(undoing: localRecord) }
+    let floor = nodes.map(\.sequenceFloor).max() ?? 0
+    guard let deployment = lastFleetDeployment(sequenceFloor: floor) else {
+      // The newest release was installed by hand, or by a version of imagegen that kept no history.
+      return nodes.filter { node in
+        (node.activeRelease.sequence ?? 0) == floor && node.history.activation?.action != .rollback
+      }.map(\.moveToPreviousRelease)
     }
     return nodes.filter { node in
       guard let change = node.lastDeployment, change.from != nil else { return false }
-      return change.sharesRollout(with: latest) && change.to.isSame(as: node.active)
-    }.map { ($0.name, $0.predecessor) }
+      return change.sharesRollout(with: deployment) && change.to.isSame(as: node.activeRelease)
+    }.map(\.moveToPreviousRelease)
   }
 
-  /// Whether no node knows the rollout, as it came from an earlier version or did not get its leases, and none has run
-  /// anything else since.
-  private func isOnlyWitness(_ record: RunRecord) -> Bool {
-    nodes.allSatisfy { node in
-      !node.history.changes.contains { $0.run.rollout == record.rolloutID }
-        && record[node.name].map {
-          $0.digest == node.active.digest || $0.previousDigest == node.active.digest
-        }
-          ?? true
+  /// Returns the last deployment in the nodes' histories, or `nil` if there is none or `sequenceFloor` shows
+  /// that a later release was not recorded.
+  private func lastFleetDeployment(sequenceFloor: Int) -> NodeChange? {
+    let deployments = nodes.compactMap(\.lastDeployment)
+    // After `--allow-downgrade`, the highest sequence is not the last one.
+    if usesSequences, let latest = deployments.latest,
+      (latest.to.sequence ?? 0) < (latest.from?.sequence ?? 0)
+    {
+      return latest
+    }
+    let sortKey = { (change: NodeChange) in (change.to.sequence ?? 0, change.time) }
+    let last = usesSequences ? deployments.max { sortKey($0) < sortKey($1) } : deployments.latest
+    guard let last, (last.to.sequence ?? 0) >= sequenceFloor else { return nil }
+    return last
+  }
+
+  /// Returns a rollback to the previous release for each node that still runs the release in `record`.
+  private func moves(undoing record: RunRecord) -> [Move] {
+    nodes.compactMap { node in
+      guard let entry = record[node.name], entry.digest == node.activeRelease.digest,
+        let previousDigest = entry.previousDigest
+      else { return nil }
+      let recordedTarget = node.keptReleases.first { $0.release.digest == previousDigest }
+      return Move(node: node.name, target: recordedTarget ?? node.previousRelease)
     }
   }
+
+  /// Returns whether the rollout is in no node's history, and none of its nodes runs an unrelated release.
+  ///
+  /// Such a rollout came from an earlier version of imagegen, or did not get its leases.
+  private func isKnownOnlyLocally(_ record: RunRecord) -> Bool {
+    nodes.allSatisfy { node in
+      if node.history.changes.contains(where: { $0.run.rollout == record.rolloutID }) { return false }
+      guard let entry = record[node.name] else { return true }
+      return entry.digest == node.activeRelease.digest || entry.previousDigest == node.activeRelease.digest
+    }
+  }
+}
+
+extension [NodeChange] {
+  /// The change with the latest time.
+  fileprivate var latest: NodeChange? { self.max { $0.time < $1.time } }
 }

@@ -6,86 +6,101 @@ internal import Host
 internal import NodeConnections
 internal import RolloutPlanning
 
-/// Holds the releases of a plan against what the nodes ran, and who brought that.
+/// Checks that each release of a plan may follow the node's active one, given their sequences and the
+/// checkouts that they come from.
 struct SequenceCheck {
   let plan: DeploymentPlan
   let suggestions: CommandSuggestions
 
+  /// The errors of all nodes, and the first warning of each kind.
   var report: Report {
-    var (report, warned) = (Report(), Set<Code>())
+    var report = Report()
+    var warningCodes = Set<Code>()
     for step in plan.orderedSteps where step.action == .install {
       // A warning is about the release, so one node stands for all.
-      for finding in findings(of: step).diagnostics
-      where finding.severity == .error || warned.insert(finding.code).inserted {
+      for finding in findings(for: step).diagnostics
+      where finding.severity == .error || warningCodes.insert(finding.code).inserted {
         report.add(finding)
       }
     }
     return report
   }
 
-  private func findings(of step: DeploymentStep) -> Report {
+  /// Reports a step whose release is a downgrade, reuses the active sequence, or was rolled back before.
+  private func findings(for step: DeploymentStep) -> Report {
     guard let answer = step.answer, let status = answer.status, let release = step.targetRelease,
       step.changesRelease, !step.node.identityFindings(for: answer).hasErrors
     else { return Report() }
     let origin = answer.history.origin
-    let credit = origin.map { "; \($0.to.version) was \($0.attribution)" } ?? ""
+    let attribution = origin.map { "; \($0.to.version) was \($0.attribution)" } ?? ""
     if let sequence = release.sequence, sequence < status.floor, !plan.options.allowsDowngrade {
-      return refusal(
-        .floor,
-        "sequence \(sequence) is lower than \(status.floor), which was already active on this node\(credit)",
-        step: step)
+      let reason = "sequence \(sequence) is lower than \(status.floor), which was already active on this node"
+      return releaseError(rule: .floor, message: reason + attribution, step: step)
     }
     if plan.checkout.derivesVersionFromGit, let origin, origin.to.sequence == release.sequence,
-      let problem = loss(of: origin), !plan.options.allowsDowngrade
+      let reason = describeLostWork(replacing: origin), !plan.options.allowsDowngrade
     {
-      return refusal(.floor, problem + credit, step: step)
+      return releaseError(rule: .floor, message: reason + attribution, step: step)
     }
     guard let sequence = release.sequence, step.currentRelease?.sequence == sequence, step.isContentKnown,
       !plan.checkout.derivesVersionFromGit
-    else {
-      guard let rollback = answer.history.rollback(from: release) else { return Report() }
-      return step.node.finding(
-        HistoryRules.takenBack,
-        message: "gets \(release.version) again, which was rolled back \(rollback.author)",
-        help:
-          "fix or revert the change in the \(release.sequence == nil ? "flake" : "profiles") first, unless the release was not at fault"
-      )
-    }
-    if let origin, isForeign(origin), !plan.options.skippedRules.contains(NodeRule.otherSet.rawValue) {
-      return refusal(
-        .otherSet, "another checkout has deployed other content with sequence \(sequence)\(credit)",
-        step: step)
+    else { return rolledBackFindings(for: release, on: step.node, history: answer.history) }
+    if let origin, isFromOtherProfiles(origin),
+      !plan.options.skippedRules.contains(NodeRule.otherSet.rawValue)
+    {
+      let reason = "another checkout has deployed other content with sequence \(sequence)"
+      return releaseError(rule: .otherSet, message: reason + attribution, step: step)
     }
     return step.node.finding(
       HistoryRules.sameSequence, message: "gets other content under the same sequence \(sequence)",
       help: "increase release.version and release.sequence in fleet.yaml for every change")
   }
 
-  /// What the node would lose to a release from git with the same sequence. A commit that this checkout has amended, and its
-  /// own uncommitted changes, are meant to go.
-  private func loss(of change: NodeChange) -> String? {
-    guard let theirs = change.commit, let ours = plan.checkout.commit else { return nil }
+  /// Reports that the node gets a release from which it was rolled back earlier.
+  private func rolledBackFindings(for release: NodeStatus.Release, on node: FleetNode, history: NodeHistory)
+    -> Report
+  {
+    guard let rollback = history.rollback(from: release) else { return Report() }
+    let source = release.sequence == nil ? "flake" : "profiles"
+    return node.finding(
+      HistoryRules.takenBack,
+      message: "gets \(release.version) again, which was rolled back \(rollback.author)",
+      help: "fix or revert the change in the \(source) first, unless the release was not at fault")
+  }
+
+  /// Describes the work in `change` that a node would lose to this checkout's release with the same sequence,
+  /// or returns `nil` if it loses none.
+  ///
+  /// A commit that this checkout has amended, and its own uncommitted changes, are meant to be replaced.
+  private func describeLostWork(replacing change: NodeChange) -> String? {
+    guard let deployed = change.commit, let local = plan.checkout.commit else { return nil }
     let git = plan.checkout.git
-    if theirs.id != ours.id, git.isAncestor(ours.id, of: theirs.id) { return "the node runs a later commit" }
+    if deployed.id != local.id, git.isAncestor(local.id, of: deployed.id) {
+      return "the node runs a later commit"
+    }
     guard !plan.checkout.hasMade(change) else { return nil }
-    if theirs.isDirty { return "the node runs uncommitted changes of another checkout" }
-    return git.isAncestor(theirs.id, of: ours.id)
+    if deployed.isDirty { return "the node runs uncommitted changes of another checkout" }
+    return git.isAncestor(deployed.id, of: local.id)
       ? nil : "the node runs a commit that this one does not include"
   }
 
-  /// Two checkouts of one commit have the same profiles, even if their versions of imagegen build them differently.
-  private func isForeign(_ change: NodeChange) -> Bool {
-    !plan.checkout.hasMade(change)
-      && (change.commit?.isDirty != false || change.commit != plan.checkout.commit)
+  /// Returns whether another checkout made the change, from profiles that may differ from these.
+  ///
+  /// Two checkouts of one commit have the same profiles, even if their versions of imagegen build them
+  /// differently.
+  private func isFromOtherProfiles(_ change: NodeChange) -> Bool {
+    let isSameCleanCommit = change.commit?.isDirty == false && change.commit == plan.checkout.commit
+    return !plan.checkout.hasMade(change) && !isSameCleanCommit
   }
 
-  /// In the installer's form, unless that has said it.
-  private func refusal(_ rule: NodeRule, _ message: String, step: DeploymentStep) -> Report {
+  /// Returns the error that the node refuses the release, worded like the installer's errors. The report is
+  /// empty if the installer has already reported that rule.
+  private func releaseError(rule: NodeRule, message: String, step: DeploymentStep) -> Report {
     guard step.bundlePreview?.refusals.contains(where: { $0.rule == rule }) != true else { return Report() }
-    let refusal = NodeRefusal(
+    let error = NodeRefusal(
       rule, message, help: "merge that change if you lack it, and increase release.sequence in fleet.yaml")
     return step.node.finding(
-      RolloutRules.refused, message: "refuses the release: \(refusal.text)",
-      help: refusal.help(using: suggestions))
+      RolloutRules.refused, message: "refuses the release: \(error.text)",
+      help: error.help(using: suggestions))
   }
 }

@@ -5,100 +5,120 @@ internal import NodeConnections
 internal import RolloutPlanning
 internal import SecretStore
 
-/// The values that a plan replaces only where `--replace-key` names them.
+/// Checks that a plan replaces encryption keys, and secrets that were generated twice, only if
+/// `--replace-key` names them.
 struct ReplacementCheck {
+  /// A change of a secret on one node that needs the operator's consent.
   private struct Replacement {
-    let name: Name
+    let secret: Name
     let node: Name
     let rule: Rule
-    /// What follows the secret's name, around the nodes.
-    let words: (before: String, after: String)
-    /// How the nodes keep their value.
-    let keeping: String
+    /// The part of the message before the list of nodes.
+    let summary: String
+    /// The part of the message after the list of nodes.
+    let risk: String
+    /// The help that says how the nodes can keep their value.
+    let alternative: String
   }
+
+  private static let encryptionRisk: String = ", where data may be encrypted with it"
 
   let plan: DeploymentPlan
   let suggestions: CommandSuggestions
 
-  /// - Parameter stale: Names that another finding is about.
-  func report(on deliveries: [SecretDelivery], ignoring stale: [String]) -> Report {
-    let all: [Replacement] = deliveries.flatMap {
-      dataKeys(of: $0) + returningKeys(of: $0) + secondValues(of: $0)
+  /// Reports each replacement that the operator has not allowed, and warns of each unneeded `--replace-key`.
+  ///
+  /// - Parameters:
+  ///   - deliveries: The deliveries of the plan.
+  ///   - staleSecrets: The names of the secrets that already have another finding.
+  func report(on deliveries: [SecretDelivery], ignoring staleSecrets: [String]) -> Report {
+    let replacements = deliveries.flatMap { delivery in
+      dataKeyReplacements(in: delivery) + rollbackKeyReplacements(in: delivery)
+        + regeneratedSecretReplacements(in: delivery)
     }
-    var (report, unused): (Report, Set<Name>) = (Report(), plan.options.secrets.replacedKeys)
-    for same in all.grouped(by: \.name).sorted(by: { $0[0].name < $1[0].name }) {
-      let (first, name): (Replacement, Name) = (same[0], same[0].name)
-      guard unused.remove(name) == nil, !stale.contains(name.description),
-        !plan.options.secrets.restored.contains(name)
-      else { continue }
-      let nodes: String = Set(same.map(\.node)).sorted().abridged
-      let consent: String =
-        first.rule.code == SecretRules.dataKey.code ? "if no data needs it any more" : "to replace it"
-      report.add(
-        Diagnostic(
-          first.rule, "\(first.words.before) on \(nodes)\(first.words.after)", at: nil,
-          help: "\(first.keeping); \(consent), run `\(suggestions.retry) --replace-key \(name)`",
-          node: first.node.description))
+    let replacementsBySecret = Dictionary(grouping: replacements, by: \.secret)
+    let options = plan.options.secrets
+    var report = Report()
+    for (secret, group) in replacementsBySecret.sorted(by: { $0.key < $1.key }) {
+      let isAllowed = options.replacedKeys.contains(secret) || options.restored.contains(secret)
+      guard !isAllowed, !staleSecrets.contains(secret.description) else { continue }
+      report.add(diagnostic(for: group[0], on: Set(group.map(\.node)).sorted()))
     }
-    for name in unused.sorted() {
+    for secret in options.replacedKeys.subtracting(replacementsBySecret.keys).sorted() {
       report.add(
         Diagnostic(
           SecretRules.dataKey,
-          "--replace-key \(name) has no effect: this plan replaces no key32 of that name", at: nil,
+          "--replace-key \(secret) has no effect: this plan replaces no key32 of that name", at: nil,
           help: "remove the option", severity: .warning))
     }
     return report
   }
 
-  private static let risk: String = ", where data may be encrypted with it"
+  /// Returns the finding that asks the operator to allow a replacement on these nodes.
+  private func diagnostic(for replacement: Replacement, on nodes: [Name]) -> Diagnostic {
+    let condition =
+      replacement.rule.code == SecretRules.dataKey.code ? "if no data needs it any more" : "to replace it"
+    return Diagnostic(
+      replacement.rule, "\(replacement.summary) on \(nodes.abridged)\(replacement.risk)", at: nil,
+      help:
+        "\(replacement.alternative); \(condition), run `\(suggestions.retry) --replace-key \(replacement.secret)`",
+      node: replacement.node.description)
+  }
 
-  private func dataKeys(of delivery: SecretDelivery) -> [Replacement] {
-    delivery.replacedDataKeys.compactMap { file, former in
-      guard let name = file.declaration?.name else { return nil }
-      let other: Name? = former.flatMap { SecretFile($0)?.secret }.flatMap { $0 == name ? nil : $0 }
-      let keeping: String =
-        other.map {
-          "if it is the same key under a new name, run `\(suggestions.renameCommand(forSecret: $0.description, to: name.description))`"
-        }
-        ?? "run `\(suggestions.recoverCommand(forSecret: name.description))` to keep the nodes' key"
+  /// Returns the encryption keys that the delivery replaces with another value or another secret.
+  private func dataKeyReplacements(in delivery: SecretDelivery) -> [Replacement] {
+    delivery.replacedDataKeys.compactMap { key in
+      guard let name = key.file.declaration?.name else { return nil }
+      let summary: String
+      let alternative: String
+      if let previousName = key.previousSecret.flatMap({ SecretFile($0)?.secret }), previousName != name {
+        let command = suggestions.renameCommand(forSecret: previousName.description, to: name.description)
+        summary = "key \(previousName) would be replaced by \(name)"
+        alternative = "if it is the same key under a new name, run `\(command)`"
+      } else {
+        let command = suggestions.recoverCommand(forSecret: name.description)
+        summary = "key \(name) would be replaced"
+        alternative = "run `\(command)` to keep the nodes' key"
+      }
       return Replacement(
-        name: name, node: delivery.step.node.name, rule: SecretRules.dataKey,
-        words: (
-          other.map { "key \($0) would be replaced by \(name)" } ?? "key \(name) would be replaced", Self.risk
-        ),
-        keeping: keeping)
+        secret: name, node: delivery.step.node.name, rule: SecretRules.dataKey, summary: summary,
+        risk: Self.encryptionRisk, alternative: alternative)
     }
   }
 
-  /// A kept release may read another secret than the active one does.
-  private func returningKeys(of delivery: SecretDelivery) -> [Replacement] {
-    guard let target = delivery.step.rollbackTarget, let changes = delivery.step.answer?.history,
-      let history = delivery.history
+  /// Returns the encryption keys that a rollback replaces because its target release reads other secrets.
+  private func rollbackKeyReplacements(in delivery: SecretDelivery) -> [Replacement] {
+    guard let target = delivery.step.rollbackTarget, let nodeHistory = delivery.step.answer?.history,
+      let secretHistory = delivery.history
     else { return [] }
-    return changes.otherReadings(of: target.release).compactMap { active, returning in
-      guard !history.dataKeys.isDisjoint(with: [active, returning]), let name = SecretFile(active)?.secret,
-        let now = history.entries[active], let then = history.entries[returning], now.value != then.value
+    return nodeHistory.otherReadings(of: target.release).compactMap { activeKey, targetKey in
+      guard !secretHistory.dataKeys.isDisjoint(with: [activeKey, targetKey]),
+        let name = SecretFile(activeKey)?.secret,
+        let activeEntry = secretHistory.entries[activeKey],
+        let targetEntry = secretHistory.entries[targetKey],
+        activeEntry.value != targetEntry.value
       else { return nil }
       return Replacement(
-        name: name, node: delivery.step.node.name, rule: SecretRules.dataKey,
-        words: ("key \(name) would be replaced by \(SecretFile(returning)?.name ?? returning)", Self.risk),
-        keeping: "deploy a later release instead")
+        secret: name, node: delivery.step.node.name, rule: SecretRules.dataKey,
+        summary: "key \(name) would be replaced by \(SecretFile(targetKey)?.name ?? targetKey)",
+        risk: Self.encryptionRisk, alternative: "deploy a later release instead")
     }
   }
 
-  private func secondValues(of delivery: SecretDelivery) -> [Replacement] {
-    guard let store = delivery.step.node.secrets.store?.directory, let running = delivery.history?.activeKeys
-    else {
-      return []
-    }
+  /// Returns the secrets that the store generated because it had no value, although the node already uses one.
+  private func regeneratedSecretReplacements(in delivery: SecretDelivery) -> [Replacement] {
+    guard let store = delivery.step.node.secrets.store?.directory,
+      let activeKeys = delivery.history?.activeKeys
+    else { return [] }
     return delivery.files.compactMap { file in
-      guard let name = file.declaration?.name, let stored = file.stored, running.contains(stored.path),
+      guard let name = file.declaration?.name, let stored = file.stored, activeKeys.contains(stored.path),
         delivery.replacesValue(of: file), store.isFirstValue(stored)
       else { return nil }
+      let command = suggestions.recoverCommand(forSecret: name.description)
       return Replacement(
-        name: name, node: delivery.step.node.name, rule: SecretRules.generatedTwice,
-        words: ("secret \(name) was generated here, although it has a value", ", which git may lack"),
-        keeping: "run `\(suggestions.recoverCommand(forSecret: name.description))` to keep the nodes' value")
+        secret: name, node: delivery.step.node.name, rule: SecretRules.generatedTwice,
+        summary: "secret \(name) was generated here, although it has a value", risk: ", which git may lack",
+        alternative: "run `\(command)` to keep the nodes' value")
     }
   }
 }

@@ -5,117 +5,130 @@ internal import NodeConnections
 internal import RolloutPlanning
 internal import SecretStore
 
-/// What speaks against the secrets of a plan.
+/// Checks the secrets that a plan delivers: they must exist, be current, and be safe to replace.
 struct SecretCheck {
   let plan: DeploymentPlan
   let fleet: Fleet
   let suggestions: CommandSuggestions
 
+  /// The findings of all checks of secrets, including `ReplacementCheck` and `TrustCheck`.
   var report: Report {
     var report = Report()
     let deliveries = plan.secretDeliveries
-    for node in plan.nodes where plan.options.nodes.contains(node.name) { report.merge(missing(for: node)) }
+    let selectedNodes = plan.nodes.filter { plan.options.nodes.contains($0.name) }
+    for node in selectedNodes { report.merge(missingSecretFindings(for: node)) }
     for delivery in deliveries where delivery.step.needsSwitch {
       if let answer = delivery.step.answer {
         report.merge(delivery.step.node.secretHistoryFindings(for: answer))
       }
-      report.merge(unreadVariables(delivery))
+      report.merge(undeliveredVariableFindings(for: delivery))
     }
-    let stale = deliveries.fileGroups { delivery in
+    let staleGroups = deliveries.fileGroups { delivery in
       delivery.files.filter { delivery.isStale($0) && !delivery.isRestored($0) }
     }
-    for (file, nodes) in stale { report.merge(staleValue(of: file, on: nodes)) }
-    report.merge(
-      ReplacementCheck(plan: plan, suggestions: suggestions).report(
-        on: deliveries, ignoring: stale.map(\.file.name)))
-    for node in plan.nodes where plan.options.goal == .secrets && plan.options.nodes.contains(node.name) {
-      report.merge(unreadNames(on: node))
+    for group in staleGroups { report.merge(staleValueFindings(for: group.file, on: group.nodes)) }
+    let replacementCheck = ReplacementCheck(plan: plan, suggestions: suggestions)
+    report.merge(replacementCheck.report(on: deliveries, ignoring: staleGroups.map(\.file.name)))
+    if plan.options.goal == .secrets {
+      for node in selectedNodes { report.merge(renamedSecretFindings(for: node)) }
     }
     report.merge(TrustCheck(plan: plan, suggestions: suggestions).report)
     return report
   }
 
-  private func recovery(of name: Name) -> String {
-    suggestions.recoverCommand(forSecret: name.description)
-  }
-
-  private func missing(for node: FleetNode) -> Report {
+  /// Reports the node's secrets that the store lacks. They are only warnings if the plan sends it no secrets.
+  private func missingSecretFindings(for node: FleetNode) -> Report {
     let answer = plan.snapshot?[node.name]
-    let isNeeded = plan.steps[node.name]?.sendsSecrets == true
-    guard node.hasRelease, isNeeded || plan.options.sendsSecrets else { return Report() }
-    let missing = node.secrets.missingFiles(given: answer)
-    guard !missing.isEmpty else { return Report() }
+    let needsSecrets = plan.steps[node.name]?.sendsSecrets == true
+    guard node.hasRelease, needsSecrets || plan.options.sendsSecrets else { return Report() }
+    let missingFiles = node.secrets.missingFiles(given: answer)
+    guard !missingFiles.isEmpty else { return Report() }
+
     let history = answer.flatMap(node.secretHistory)
-    let helps = Dictionary(grouping: missing) { file -> String in
-      let supply = file.supplyCommand(for: node.name, in: fleet, suggestions: suggestions)
-      let again = "then `\(suggestions.retry)`"
-      guard let (name, kind) = file.declaration else {
-        return file.source == nil && !node.profile.outputs.contains(.extraFiles)
-          ? "add extra-files to its outputs"
-          : "run `\(supply)`, \(again)"
-      }
-      if let new = node.secrets.store?.directory.newName(of: name) {
-        return
-          "the secret store calls it \(new) now: pull; or, for an old commit, run `\(suggestions.renameCommand(forSecret: new.description, to: name.description))`, \(again)"
-      }
-      guard file.historyKey.flatMap({ history?.entries[$0] }) != nil else {
-        return "run `\(supply)`, \(again)"
-      }
-      return "update the secret store, or run `\(recovery(of: name))` to copy the value from the nodes"
-        + (kind.isGiven ? "; for another value, run `\(supply)`" : "")
+    let filesByHelp = Dictionary(grouping: missingFiles) { file in
+      missingSecretHelp(for: file, on: node, history: history)
     }
-    return helps.sorted { $0.key < $1.key }.reduce(into: Report()) { report, group in
-      let what =
-        isNeeded
-        ? "needs secrets that do not exist"
-        : "has secrets that are not in this secret store, and not compared"
+    let problem =
+      needsSecrets
+      ? "needs secrets that do not exist"
+      : "has secrets that are not in this secret store, and not compared"
+    var report = Report()
+    for (help, files) in filesByHelp.sorted(by: { $0.key < $1.key }) {
       report.merge(
         node.finding(
-          RolloutRules.secrets, message: "\(what): \(group.value.names.abridged())", help: group.key,
-          severity: isNeeded ? nil : .warning))
+          RolloutRules.secrets, message: "\(problem): \(files.names.abridged())", help: help,
+          severity: needsSecrets ? nil : .warning))
     }
+    return report
   }
 
-  private func staleValue(of file: DeliveredFile, on nodes: [FleetNode]) -> Report {
-    guard let store = nodes.first?.secrets.store?.directory, let stored = file.stored else { return Report() }
+  /// Returns the help text that says how to create or recover a missing secret file.
+  private func missingSecretHelp(for file: DeliveredFile, on node: FleetNode, history: SecretHistory?)
+    -> String
+  {
+    let supplyCommand = file.supplyCommand(for: node.name, in: fleet, suggestions: suggestions)
+    let retryHelp = "then `\(suggestions.retry)`"
+    let supplyHelp = "run `\(supplyCommand)`, \(retryHelp)"
+    guard let (name, kind) = file.declaration else {
+      let lacksOutput = file.source == nil && !node.profile.outputs.contains(.extraFiles)
+      return lacksOutput ? "add extra-files to its outputs" : supplyHelp
+    }
+    if let newName = node.secrets.store?.directory.newName(of: name) {
+      let renameCommand = suggestions.renameCommand(forSecret: newName.description, to: name.description)
+      return
+        "the secret store calls it \(newName) now: pull; or, for an old commit, run `\(renameCommand)`, \(retryHelp)"
+    }
+    guard let key = file.historyKey, history?.entries[key] != nil else { return supplyHelp }
+    let recoverCommand = suggestions.recoverCommand(forSecret: name.description)
+    return "update the secret store, or run `\(recoverCommand)` to copy the value from the nodes"
+      + (kind.isGiven ? "; for another value, run `\(supplyCommand)`" : "")
+  }
+
+  /// Reports that the store has a value of `file` that an earlier rollout replaced on these nodes.
+  private func staleValueFindings(for file: DeliveredFile, on nodes: [FleetNode]) -> Report {
+    guard let firstNode = nodes.first, let store = firstNode.secrets.store?.directory,
+      let stored = file.stored
+    else { return Report() }
     var help = "update the secret store from git or from whoever deployed last"
     var severity: Severity?
     switch file.role {
     case .declared(let name, _):
+      let recoverCommand = suggestions.recoverCommand(forSecret: name.description)
       help +=
-        ", or run `\(recovery(of: name))` to copy the nodes' value; to return to the old one on purpose, run "
+        ", or run `\(recoverCommand)` to copy the nodes' value; to return to the old one on purpose, run "
         + "`\(suggestions.restoreCommand(forSecret: name.description))`"
     case .certificate(let request):
-      let files = stored.isPrivate ? [stored, .certificate(request, of: nodes[0].name)] : [stored]
-      help +=
-        "; or delete \(files.map(store.path(of:)).joined(separator: " and ")), and run `\(suggestions.command(.secrets))` "
-        + "to issue a new certificate"
-    case .authority(let name) where store.isRotating(name):
-      (help, severity) = (help + ", unless you are returning to a step of the rotation", .warning)
+      let files = stored.isPrivate ? [stored, .certificate(request, of: firstNode.name)] : [stored]
+      let paths = files.map(store.path(of:)).joined(separator: " and ")
+      help += "; or delete \(paths), and run `\(suggestions.command(.secrets))` to issue a new certificate"
+    case .authority(let name) where store.isRotating(authority: name):
+      help += ", unless you are returning to a step of the rotation"
+      severity = .warning
     case .authority(let name):
-      help +=
-        "; if that is lost, run `\(suggestions.command(.secrets, "--rotate", name.description, "--step", "trust"))`"
+      let rotateCommand = suggestions.command(.secrets, "--rotate", name.description, "--step", "trust")
+      help += "; if that is lost, run `\(rotateCommand)`"
     case .hostKey, .derived: break
     }
     if plan.options.allowsDowngrade, store.isSealed {
       help = suggestions.currentStoreAdvice(path: store.path)
     }
-    let names = nodes.map(\.name)
     return Report(
       Diagnostic(
         SecretRules.stale,
-        "\(store.path) has a value of \(file.name) that was already replaced on \(names.abridged)",
-        at: nil, help: help, severity: severity, node: names[0].description))
+        "\(store.path) has a value of \(file.name) that was already replaced on \(nodes.map(\.name).abridged)",
+        at: nil, help: help, severity: severity, node: firstNode.name.description))
   }
 
-  /// The active release reads a renamed secret under its old name.
-  private func unreadNames(on node: FleetNode) -> Report {
+  /// Reports new values of renamed secrets, which the active release misses because it reads the old names.
+  private func renamedSecretFindings(for node: FleetNode) -> Report {
     guard let answer = plan.snapshot?[node.name], let history = node.secretHistory(from: answer) else {
       return Report()
     }
-    let renamed: Set<SecretHistory.Key> = Set(history.activeKeys.compactMap(node.renamedKey))
-    let names: [String] = node.secrets.files.filter { file in
-      guard let key = file.historyKey, let digest = file.digest, renamed.contains(key) else { return false }
+    let renamedKeys = Set(history.activeKeys.compactMap(node.renamedKey))
+    let names = node.secrets.files.filter { file in
+      guard let key = file.historyKey, let digest = file.digest, renamedKeys.contains(key) else {
+        return false
+      }
       return answer.secrets[file.path] == nil && history.entries[key]?.value != history.mark(digest: digest)
     }.names
     guard !names.isEmpty else { return Report() }
@@ -124,17 +137,19 @@ struct SecretCheck {
       help: "run `\(suggestions.command(.deploy))` to deploy the release too")
   }
 
-  /// A service's variables are in a file whose name changes with their declaration.
-  private func unreadVariables(_ delivery: SecretDelivery) -> Report {
+  /// Reports changed secrets that would not reach a service's environment variables without a new release.
+  ///
+  /// The variables are in a file whose name changes with their declaration.
+  private func undeliveredVariableFindings(for delivery: SecretDelivery) -> Report {
     let node = delivery.step.node
-    let sent = Set(delivery.files.map(\.path))
-    let unsent = Set(
-      node.secrets.files.filter { $0.role == .derived && $0.bytes != nil && !sent.contains($0.path) }
-        .flatMap { $0.source?.files ?? [] })
-    let names = delivery.files.filter {
-      $0.stored.map(unsent.contains) == true && delivery.replacesValue(of: $0)
+    let sentPaths = Set(delivery.files.map(\.path))
+    let unsentFiles = node.secrets.files.filter { file in
+      file.role == .derived && file.bytes != nil && !sentPaths.contains(file.path)
     }
-    .names
+    let unsentSources = Set(unsentFiles.flatMap { $0.source?.files ?? [] })
+    let names = delivery.files.filter { file in
+      file.stored.map(unsentSources.contains) == true && delivery.replacesValue(of: file)
+    }.names
     guard !names.isEmpty else { return Report() }
     return node.finding(
       SecretRules.needsRelease,
@@ -146,8 +161,8 @@ struct SecretCheck {
 }
 
 extension SecretFolder {
-  /// Whether `secrets --rotate` can take a CA to any of its steps.
-  fileprivate func isRotating(_ authority: Name) -> Bool {
+  /// Returns whether a rotation of the CA has begun, so that `secrets --rotate` can take it to any step.
+  fileprivate func isRotating(authority: Name) -> Bool {
     (try? read(SecretFile.authority(authority, generation: .new).certificate)) != nil
   }
 }

@@ -7,87 +7,103 @@ internal import RolloutPlanning
 internal import SecretGeneration
 internal import SecretStore
 
-/// Nodes change one after the other, so those with the new CA files and those with the old ones have to trust each other.
-/// The first certificate of a CA file signs; all of them are trusted.
+/// Checks that nodes with the new CA files and nodes with the old ones trust each other's certificates.
+///
+/// Nodes change one after the other, so both kinds run at the same time.
 struct TrustCheck {
-  private typealias Keys = [[UInt8]]
+  /// The identifiers of the CAs in a CA file. The first CA signs, and all of them are trusted.
+  private typealias KeyIDs = [[UInt8]]
 
   let plan: DeploymentPlan
   let suggestions: CommandSuggestions
 
+  /// One error for each CA whose new file would cut a node off from its peers.
   var report: Report {
-    var built: [Name: Keys] = [:]
-    for step in plan.steps.values where step.sendsSecrets && step.answer != nil {
-      for file in step.node.secrets.files {
-        if case .authority(let name) = file.role, built[name] == nil {
-          built[name] = file.bytes.map(Self.keys)
-        }
-      }
-    }
+    var unreportedAuthorities = deliveredAuthorities
     var report = Report()
     for node in plan.nodes {
-      // A node that is down loses nothing, and neither does one without peers, or one that changes with all of them.
+      // A node loses nothing if it is down, has no peers, or changes together with all of them.
       let groups = node.groups.filter { $0.voters.count > 1 && !changesAtOnce($0) }.map(\.name.value)
       guard let answer = plan.snapshot?[node.name], plan.snapshot?.state(of: node).state == .ready,
         !groups.isEmpty
       else { continue }
       for file in node.secrets.files {
-        // Such a node gets another file first.
-        guard case .authority(let name) = file.role, let new = built[name],
-          !plan.keyHandover.authorities.contains(where: {
-            $0.name == name && $0.pendingTrustFiles[node.name] != nil
-          }
-          ),
-          let old = answer.certificates[file.path].map(Self.keys), !Self.agree(old, new)
+        guard case .authority(let name) = file.role, let newKeys = unreportedAuthorities[name],
+          !sendsTransitionalFile(of: name, to: node),
+          let currentKeys = answer.certificates[file.path].map(Self.keyIDs),
+          !Self.hasMutualTrust(between: currentKeys, and: newKeys)
         else { continue }
-        built[name] = nil
-        let atOnce =
-          "`\(suggestions.removingOption("without").command(.deploy))"
-          + groups.filter { !plan.options.simultaneousGroups.contains($0) }.map { " --together \($0)" }
-          .joined() + "`"
-        let help =
-          rotation(of: name, from: old, to: new, store: node.secrets.store?.directory).map {
-            "run \($0), and deploy each step of the rotation before the next"
-          }
-          ?? "get the secret store with the CA that the nodes use; if that is lost, run \(atOnce) to replace it with an interruption"
+        unreportedAuthorities[name] = nil
+        let commands = rotationCommands(
+          for: name, from: currentKeys, to: newKeys, store: node.secrets.store?.directory)
+        let rotationHelp = commands.map { "run \($0), and deploy each step of the rotation before the next" }
         report.merge(
           node.finding(
             RolloutRules.distrust,
             message: "and the updated nodes would not trust each other's certificates of CA \(name)",
-            help: help))
+            help: rotationHelp ?? lostAuthorityHelp(interrupting: groups)))
       }
     }
     return report
   }
 
+  /// The keys in the CA files that the plan delivers, by the name of the CA.
+  private var deliveredAuthorities: [Name: KeyIDs] {
+    var authorities: [Name: KeyIDs] = [:]
+    for step in plan.steps.values where step.sendsSecrets && step.answer != nil {
+      for file in step.node.secrets.files {
+        if case .authority(let name) = file.role, authorities[name] == nil {
+          authorities[name] = file.bytes.map(Self.keyIDs)
+        }
+      }
+    }
+    return authorities
+  }
+
+  /// Returns whether the plan first sends the node a file with which it trusts both the old and the new CA.
+  private func sendsTransitionalFile(of authority: Name, to node: FleetNode) -> Bool {
+    plan.keyHandover.authorities.contains { $0.name == authority && $0.pendingTrustFiles[node.name] != nil }
+  }
+
+  /// Returns whether the plan updates all reachable voters of the group at the same time.
   private func changesAtOnce(_ group: QuorumGroup) -> Bool {
     plan.options.simultaneousGroups.contains(group.name.value)
       && group.voters.allSatisfy { plan.steps[$0.value] != nil || plan.snapshot?[$0.value] == nil }
   }
 
-  /// The commands for the furthest step of the store's rotation that a node can take; `nil` if none leads on from what it has.
-  private func rotation(of authority: Name, from running: Keys, to built: Keys, store: SecretFolder?)
-    -> String?
-  {
-    let keys = { (generation: SecretFile.Generation) in
-      (try? store?.read(SecretFile.authority(authority, generation: generation).certificate)).map(Self.keys)
+  /// Returns the help for a store without the nodes' CA: find the right store, or update the groups at once.
+  private func lostAuthorityHelp(interrupting groups: [Name]) -> String {
+    let command = suggestions.removingOption("without").command(.deploy)
+    let options = groups.filter { !plan.options.simultaneousGroups.contains($0) }.map { " --together \($0)" }
+    return "get the secret store with the CA that the nodes use; if that is lost, "
+      + "run `\(command)\(options.joined())` to replace it with an interruption"
+  }
+
+  /// Returns the commands that select the furthest step of a CA's rotation that a node with `currentKeys` can
+  /// take, or `nil` if there is no such step.
+  private func rotationCommands(
+    for authority: Name, from currentKeys: KeyIDs, to deliveredKeys: KeyIDs, store: SecretFolder?
+  ) -> String? {
+    let readKeys = { (generation: SecretFile.Generation) in
+      (try? store?.read(SecretFile.authority(authority, generation: generation).certificate)).map(Self.keyIDs)
     }
-    guard let old = keys(.old), let new = keys(.new) else { return nil }
+    guard let oldKeys = readKeys(.old), let newKeys = readKeys(.new) else { return nil }
     let command = { (step: RotationStep) in
       "`\(suggestions.command(.secrets, "--rotate", authority.description, "--step", step.rawValue))`"
     }
-    if Self.agree(running, new + old) { return command(.sign) }
-    guard Self.agree(running, old + new) else { return nil }
-    // Straight after `retire`, `trust` would begin the next rotation.
-    return (built == new ? "\(command(.sign)), then " : "") + command(.trust)
+    if Self.hasMutualTrust(between: currentKeys, and: newKeys + oldKeys) { return command(.sign) }
+    guard Self.hasMutualTrust(between: currentKeys, and: oldKeys + newKeys) else { return nil }
+    // Directly after `retire`, `trust` would begin the next rotation.
+    return (deliveredKeys == newKeys ? "\(command(.sign)), then " : "") + command(.trust)
   }
 
-  private static func agree(_ one: Keys, _ other: Keys) -> Bool {
-    one.prefix(1).allSatisfy(other.contains) && other.prefix(1).allSatisfy(one.contains)
+  /// Returns whether each of two CA files trusts the CA that signs in the other.
+  private static func hasMutualTrust(between keys: KeyIDs, and otherKeys: KeyIDs) -> Bool {
+    keys.prefix(1).allSatisfy(otherKeys.contains) && otherKeys.prefix(1).allSatisfy(keys.contains)
   }
 
-  /// What identifies the CAs of a file. A CA keeps its key when its certificate is renewed.
-  private static func keys(_ pem: [UInt8]) -> Keys {
+  /// Returns the identifiers of the CAs in a PEM file. A CA keeps its key when its certificate is renewed.
+  private static func keyIDs(inPEM pem: [UInt8]) -> KeyIDs {
     CertificateFacts.all(in: pem).map { $0.keyIdentifier ?? Array($0.fingerprint.description.utf8) }
   }
 }
