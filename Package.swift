@@ -154,7 +154,7 @@ let package = Package(
     module(
       "Node/Installer", ["BundleReading", "Bundles", "Digests", "Encodings", "InstallerCalls"],
       resources: true),
-    module("Node/InstallerCalls", ["CInstallerCalls"]),
+    module("Node/InstallerCalls", ["Bundles", "CInstallerCalls"]),
     .target(
       name: "CInstallerCalls", path: "Sources/Node/CInstallerCalls",
       cSettings: [.unsafeFlags(["-ffunction-sections", "-Os"], release)]),

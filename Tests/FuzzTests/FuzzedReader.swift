@@ -112,9 +112,9 @@ enum FuzzedReader: String, CaseIterable {
   /// What a crash left: recovery ends, and leaves nothing to recover.
   private static func log(_ bytes: [UInt8]) {
     let calls = MemoryNode()
-    calls.put(Places.log, .file(bytes))
-    calls.put(Places.current, .link("sets/a"))
-    calls.put(Places.floor, .file([49, 10]))
+    calls.put(NodePaths.transactionLog, .file(bytes))
+    calls.put(NodePaths.current, .link("sets/a"))
+    calls.put(NodePaths.sequenceFloor, .file([49, 10]))
     let tree = NodeTree(calls: calls, root: calls.openNamed("/", isFolder: true))
     guard (try? Recovery.run(tree)) != nil else { return }
     precondition((try? Recovery.run(tree)) == .nothing, "nothing is left to recover")
@@ -147,13 +147,13 @@ enum FuzzedReader: String, CaseIterable {
     for (key, value) in UnitText.assignments(bytes) {
       _ = UnitText.values(of: key, in: bytes)
       _ = UnitText.isName(value)
-      _ = Inspection.variables(value)
+      _ = CommandChecks.variableNames(in: value)
     }
-    _ = Inspection.hasPlaceholder(bytes)
+    _ = FileChecks.hasPlaceholder(bytes)
     var manifest = FuzzedBundle.draft.manifest
     manifest.units = [.init(name: "a@.service", isEnabled: true, instances: ["x"], live: nil, ready: nil)]
-    for path in UnitText.enabled(manifest, [Places.units + "a@.service": bytes]).keys {
-      precondition(path.hasPrefix(Places.units), "links of units are where units are")
+    for path in UnitText.enabled(manifest, [NodePaths.unitDirectory + "a@.service": bytes]).keys {
+      precondition(path.hasPrefix(NodePaths.unitDirectory), "links of units are where units are")
     }
   }
 

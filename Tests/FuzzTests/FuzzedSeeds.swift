@@ -63,12 +63,12 @@ extension FuzzedReader {
       let calls = MemoryNode()
       calls.put("etc/imagegen/x", .file([]))
       let log = TransactionLog(.init(calls: calls, root: calls.openNamed("/", isFolder: true)))
-      let kept = Switching.keptSuffix
+      let kept = ReleaseTransaction.keptSuffix
       try? log.begin([
         .begin(old: "a", new: "b", stages: true), .made("opt/x"), .kept("etc/x", as: "etc/x" + kept),
         .kept("etc/y", as: "etc/y" + kept + ".1"),
       ])
-      guard case .file(let bytes)? = calls.entries[Places.log] else { return [] }
+      guard case .file(let bytes)? = calls.entries[NodePaths.transactionLog] else { return [] }
       return [bytes]
     case .manifest: return [FuzzedBundle.draft.manifest.json.sorted.compact]
     case .node:

@@ -9,27 +9,29 @@ struct BundleSource {
   /// The bytes themselves, where no file has them.
   var bytes: [UInt8]?
 
-  func size() throws(Refusal) -> Int {
+  func size() throws(InstallerError) -> Int {
     if let bytes { return bytes.count }
     switch calls.status(file) {
-    case .failure(let reason): throw Refusal(.unreadable, "cannot read the bundle: \(reason.text)")
+    case .failure(let reason): throw InstallerError(.unreadable, "cannot read the bundle: \(reason.text)")
     case .success(let status):
-      guard status.kind == .file else { throw Refusal(.unreadable, "the bundle is not a regular file") }
+      guard status.kind == .file else {
+        throw InstallerError(.unreadable, "the bundle is not a regular file")
+      }
       return status.size
     }
   }
 
   /// All bytes of a small member.
-  func bytes(_ extent: OpenBundle.Extent) throws(Refusal) -> [UInt8] {
+  func bytes(_ extent: OpenBundle.Extent) throws(InstallerError) -> [UInt8] {
     var bytes: [UInt8] = []
-    try pieces(extent) { piece throws(Refusal) in bytes += piece }
+    try pieces(extent) { piece throws(InstallerError) in bytes += piece }
     return bytes
   }
 
   /// The bytes of a member, piece by piece, and the zeros behind it.
   func pieces(
-    _ extent: OpenBundle.Extent, _ body: ([UInt8]) throws(Refusal) -> Void
-  ) throws(Refusal) {
+    _ extent: OpenBundle.Extent, _ body: ([UInt8]) throws(InstallerError) -> Void
+  ) throws(InstallerError) {
     let limit = 1 << 17
     guard extent.size > limit else {
       if extent.size > 0 { try body(try read(at: extent.offset, count: extent.size)) }
@@ -49,8 +51,8 @@ struct BundleSource {
   }
 
   /// Exactly so many bytes.
-  func read(at offset: Int, count: Int) throws(Refusal) -> [UInt8] {
-    var failure: Refusal?
+  func read(at offset: Int, count: Int) throws(InstallerError) -> [UInt8] {
+    var failure: InstallerError?
     let bytes = unsafe [UInt8](unsafeUninitializedCapacity: count) { buffer, used in
       failure = unsafe fill(
         UnsafeMutableRawBufferPointer(UnsafeMutableBufferPointer(rebasing: buffer[..<count])), at: offset)
@@ -61,10 +63,10 @@ struct BundleSource {
   }
 
   /// Fills all of a buffer; why not, otherwise.
-  private func fill(_ buffer: UnsafeMutableRawBufferPointer, at offset: Int) -> Refusal? {
+  private func fill(_ buffer: UnsafeMutableRawBufferPointer, at offset: Int) -> InstallerError? {
     if let bytes {
       guard offset <= bytes.count, buffer.count <= bytes.count - offset else {
-        return Refusal(.unreadable, "the bundle is truncated")
+        return InstallerError(.unreadable, "the bundle is truncated")
       }
       unsafe buffer.copyBytes(from: bytes[offset..<(offset + buffer.count)])
       return nil
@@ -74,9 +76,9 @@ struct BundleSource {
       let got = unsafe calls.read(
         file, UnsafeMutableRawBufferPointer(rebasing: buffer[done...]), at: offset + done)
       guard got >= 0 else {
-        return Refusal(.unreadable, "cannot read the bundle: \(NodeErrno(Int32(-got)).text)")
+        return InstallerError(.unreadable, "cannot read the bundle: \(NodeErrno(Int32(-got)).text)")
       }
-      guard got > 0 else { return Refusal(.unreadable, "the bundle is truncated") }
+      guard got > 0 else { return InstallerError(.unreadable, "the bundle is truncated") }
       done += got
     }
     return nil
@@ -95,44 +97,44 @@ struct MemberReader {
   }
 
   /// Whether the next member has this name, as far as can be seen.
-  func isNext(_ name: String) throws(Refusal) -> Bool {
+  func isNext(_ name: String) throws(InstallerError) -> Bool {
     let header = try source.read(at: offset, count: UstarHeader.blockSize)
     return header.prefix(name.utf8.count + 1).elementsEqual(Array(name.utf8) + [0])
   }
 
   /// The content of the member of this name, which must come next.
-  mutating func member(_ name: String) throws(Refusal) -> OpenBundle.Extent {
+  mutating func member(_ name: String) throws(InstallerError) -> OpenBundle.Extent {
     try member(name, header: try source.read(at: offset, count: UstarHeader.blockSize))
   }
 
   /// The next member, if it is of a tree.
-  mutating func treeMember() throws(Refusal) -> (digest: SHA256Digest, extent: OpenBundle.Extent)? {
+  mutating func treeMember() throws(InstallerError) -> (digest: SHA256Digest, extent: OpenBundle.Extent)? {
     let header: [UInt8] = try source.read(at: offset, count: UstarHeader.blockSize)
     guard let digest = BundleLayout.digest(in: header, below: BundleFormat.treeFolder) else { return nil }
     return (digest, try member(BundleLayout.treeName(digest), header: header))
   }
 
-  private mutating func member(_ name: String, header: [UInt8]) throws(Refusal) -> OpenBundle.Extent {
+  private mutating func member(_ name: String, header: [UInt8]) throws(InstallerError) -> OpenBundle.Extent {
     guard let size = UstarHeader.size(header), Self.isEncoded(header, name, size) else {
-      throw Refusal(.malformed, "byte \(offset) of the bundle is not the header of '\(name)'")
+      throw InstallerError(.malformed, "byte \(offset) of the bundle is not the header of '\(name)'")
     }
     let extent = OpenBundle.Extent(offset: offset + UstarHeader.blockSize, size: size)
     let padding = BundleLayout.padding(after: size)
     let end = extent.offset + size + padding
-    guard end <= total else { throw Refusal(.unreadable, "the bundle is truncated within '\(name)'") }
+    guard end <= total else { throw InstallerError(.unreadable, "the bundle is truncated within '\(name)'") }
     guard try source.read(at: end - padding, count: padding).allSatisfy({ $0 == 0 }) else {
-      throw Refusal(.malformed, "unexpected data after '\(name)'")
+      throw InstallerError(.malformed, "unexpected data after '\(name)'")
     }
     offset = end
     return extent
   }
 
   /// The end marker must follow, and nothing else.
-  func finish() throws(Refusal) {
+  func finish() throws(InstallerError) {
     let marker = BundleLayout.endMarker
-    guard offset + marker.count <= total else { throw Refusal(.unreadable, "the bundle is truncated") }
+    guard offset + marker.count <= total else { throw InstallerError(.unreadable, "the bundle is truncated") }
     guard offset + marker.count == total, try source.read(at: offset, count: marker.count) == marker else {
-      throw Refusal(.malformed, "the bundle contains more than its manifest lists")
+      throw InstallerError(.malformed, "the bundle contains more than its manifest lists")
     }
   }
 

@@ -8,8 +8,8 @@ struct KeyFolder {
   /// Who may own it and its files besides root.
   let owner: UInt32
 
-  func names() throws(Refusal) -> [String] {
-    do throws(NodeFailure) {
+  func names() throws(InstallerError) -> [String] {
+    do throws(InstallerError) {
       guard let status = try tree.status(folder), status.kind == .directory else {
         throw tree.failure("open", folder, .missing)
       }
@@ -25,23 +25,24 @@ struct KeyFolder {
   /// What a file says. `help`: what to do if it says something else.
   func read<Value>(
     _ name: String, limit: Int, help: String, _ meaning: ([UInt8]) throws(KeyFile.Fault) -> Value
-  ) throws(Refusal) -> Value {
+  ) throws(InstallerError) -> Value {
     let bytes = try bytes(name, limit: limit)
     do throws(KeyFile.Fault) {
       return try meaning(bytes)
     } catch {
-      throw Refusal(.key, "\(place(name))\(error.line.map { ":\($0)" } ?? ""): \(error.message)", help: help)
+      throw InstallerError(
+        .key, "\(place(name))\(error.line.map { ":\($0)" } ?? ""): \(error.message)", help: help)
     }
   }
 
   /// The absolute path of a file, for messages.
   func place(_ name: String) -> String {
-    "/" + tree.failure("read", NodeTree.path(of: name, in: folder), .missing).path
+    "/" + tree.fullPath(of: NodeTree.path(of: name, in: folder))
   }
 
-  private func bytes(_ name: String, limit: Int) throws(Refusal) -> [UInt8] {
+  private func bytes(_ name: String, limit: Int) throws(InstallerError) -> [UInt8] {
     let path = NodeTree.path(of: name, in: folder)
-    do throws(NodeFailure) {
+    do throws(InstallerError) {
       if let status = try tree.status(path), status.kind == .file {
         try guardWriters(status, path)
         if let bytes = try tree.read(path, limit: limit) { return bytes }
@@ -49,18 +50,21 @@ struct KeyFolder {
     } catch {
       throw Self.refusal(error, help: "make it a readable file of at most \(limit) bytes")
     }
-    throw Refusal(.key, "\(place(name)) is not a regular file", help: "put the file itself there, not a link")
+    throw InstallerError(
+      .key, "\(place(name)) is not a regular file", help: "put the file itself there, not a link")
   }
 
-  private func guardWriters(_ status: NodeStatus, _ path: String) throws(NodeFailure) {
+  private func guardWriters(_ status: NodeStatus, _ path: String) throws(InstallerError) {
     guard status.mode & 0o022 == 0, status.owner == 0 || status.owner == owner else {
       throw tree.failure("trust", path, .notPermitted)
     }
   }
 
-  private static func refusal(_ failure: NodeFailure, help: String) -> Refusal {
-    guard failure.reason == .notPermitted else { return Refusal(.key, failure.message, help: help) }
-    return Refusal(
-      .key, "other users can replace /\(failure.path)", help: "run `chown root` and `chmod go-w` on it")
+  private static func refusal(_ failure: InstallerError, help: String) -> InstallerError {
+    guard failure.errno == .notPermitted, let path = failure.path else {
+      return InstallerError(.key, failure.message, help: help)
+    }
+    return InstallerError(
+      .key, "other users can replace /\(path)", help: "run `chown root` and `chmod go-w` on it")
   }
 }

@@ -33,7 +33,7 @@ public struct TrustStore: Sendable {
   /// Reads a directory of the tree, `.` for the tree's root. `owner`: who may own the keys besides root.
   ///
   /// One file that is not understood refuses all: it might have revoked a key, or asked for another signature.
-  public init(_ tree: NodeTree, _ folder: String, owner: UInt32 = 0) throws(Refusal) {
+  public init(_ tree: NodeTree, _ folder: String, owner: UInt32 = 0) throws(InstallerError) {
     self.init(keys: [])
     let files = KeyFolder(tree: tree, folder: folder, owner: owner)
     for name in try files.names() {
@@ -51,9 +51,9 @@ public struct TrustStore: Sendable {
   }
 
   /// Refuses a bundle whose manifest too few of the trusted keys have signed.
-  public func check(_ manifest: [UInt8], signatures: [BundleSignature]) throws(Refusal) {
+  public func check(_ manifest: [UInt8], signatures: [BundleSignature]) throws(InstallerError) {
     guard !keys.isEmpty else {
-      throw Refusal(
+      throw InstallerError(
         .key, "this node trusts no key", help: "copy the fleet's release.pub into the keys directory")
     }
     let message = BundleSignature.message(for: manifest)
@@ -65,32 +65,32 @@ public struct TrustStore: Sendable {
         continue
       }
       guard Ed25519.verify(signature.bytes, of: message, by: key.bytes) else {
-        throw Refusal(.signature, "the signature of key \(key.keyID) is invalid")
+        throw InstallerError(.signature, "the signature of key \(key.keyID) is invalid")
       }
       valid += 1
     }
     guard valid < threshold else { return }
     if let stranger = strangers.first {
       let why = revoked.contains(stranger) ? "revoked" : "not trusted on this node"
-      throw Refusal(
+      throw InstallerError(
         .key,
         "signed by key \(stranger), which is \(why); \(valid) of \(threshold) required signatures are valid")
     }
-    throw Refusal(.signature, "\(valid) of \(threshold) required signatures are valid")
+    throw InstallerError(.signature, "\(valid) of \(threshold) required signatures are valid")
   }
 
-  private mutating func add(key name: String, of files: KeyFolder) throws(Refusal) {
+  private mutating func add(key name: String, of files: KeyFolder) throws(InstallerError) {
     let help = "copy the file again from secrets/FLEET/keys, or remove it"
     let key = try files.read(name, limit: Self.fileLimit, help: help) { bytes throws(KeyFile.Fault) in
       try BundleKey(file: bytes)
     }
     guard Ed25519.isStrong(key: key.bytes) else {
-      throw Refusal(
+      throw InstallerError(
         .key, "\(files.place(name)): the key is weak: anybody can sign for it", help: "remove the file")
     }
     guard !keys.contains(key) else { return }
     guard keys.count < Self.keyLimit else {
-      throw Refusal(
+      throw InstallerError(
         .key, "\(files.place(name)): a node trusts at most \(Self.keyLimit) keys",
         help: "remove the keys that sign no more")
     }

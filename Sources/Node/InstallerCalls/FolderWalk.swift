@@ -12,8 +12,8 @@ public final class FolderWalk {
 
   /// Gives `body` the directory of a path as a tree of its own, and the last part of the path.
   public func inFolder<Value>(
-    of path: String, _ body: (_ tree: NodeTree, _ name: String) throws(NodeFailure) -> Value
-  ) throws(NodeFailure) -> Value {
+    of path: String, _ body: (_ tree: NodeTree, _ name: String) throws(InstallerError) -> Value
+  ) throws(InstallerError) -> Value {
     // `deinit` closes the directory, and an optimised build may release this object after its last use, which would be
     // before `body`.
     defer { withExtendedLifetime(self) {} }
@@ -21,7 +21,7 @@ public final class FolderWalk {
     return try body(place.tree, place.name)
   }
 
-  private func place(of path: String) throws(NodeFailure) -> (tree: NodeTree, name: String) {
+  private func place(of path: String) throws(InstallerError) -> (tree: NodeTree, name: String) {
     let slash = path.utf8.lastIndex(of: UInt8(ascii: "/"))
     let parent = slash.map { String(path[..<$0]) } ?? "."
     if self.parent != parent {
@@ -30,7 +30,8 @@ public final class FolderWalk {
       if folder < 0 {
         // A link where a folder should be says the same as a plain file there.
         let reason = NodeErrno(-folder)
-        throw NodeFailure("open", tree.above + parent, reason == .notDirectory ? .link : reason)
+        throw InstallerError(
+          failedTo: "open", path: tree.above + parent, errno: reason == .notDirectory ? .link : reason)
       }
       self.folder = folder
       self.parent = parent

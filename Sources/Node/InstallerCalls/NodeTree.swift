@@ -1,23 +1,3 @@
-/// A call that failed: what was asked for, of which path, and why.
-public struct NodeFailure: Error, Hashable, Sendable {
-  /// What was to be done: `read`, `rename`.
-  public let operation: String
-  /// Relative to the node's root; of another tree, its absolute path without the first slash.
-  public let path: String
-  /// Why not.
-  public let reason: NodeErrno
-
-  /// Makes a failure.
-  public init(_ operation: String, _ path: String, _ reason: NodeErrno) {
-    self.operation = operation
-    self.path = path
-    self.reason = reason
-  }
-
-  /// `cannot rename /etc/imagegen/current: no space left on device`.
-  public var message: String { "cannot \(operation) /\(path): \(reason.text)" }
-}
-
 /// A node's file system below its root, with errors that say what failed where.
 public struct NodeTree {
   /// The calls.
@@ -45,18 +25,21 @@ public struct NodeTree {
   }
 
   /// A failure at a path of this tree.
-  public func failure(_ operation: String, _ path: String, _ reason: NodeErrno) -> NodeFailure {
-    // The directory itself, where it is not a node's root.
-    let name = path == "." && !above.isEmpty ? String(above.dropLast()) : above + path
-    return NodeFailure(operation, name, reason)
+  public func failure(_ operation: String, _ path: String, _ reason: NodeErrno) -> InstallerError {
+    InstallerError(failedTo: operation, path: fullPath(of: path), errno: reason)
   }
 
-  private func check(_ result: Int32, _ operation: String, _ path: String) throws(NodeFailure) {
+  /// Returns the path that messages show for a path of this tree, without the leading slash.
+  public func fullPath(of path: String) -> String {
+    path == "." && !above.isEmpty ? String(above.dropLast()) : above + path
+  }
+
+  private func check(_ result: Int32, _ operation: String, _ path: String) throws(InstallerError) {
     if result < 0 { throw failure(operation, path, NodeErrno(-result)) }
   }
 
   /// What a path is; `nil` when there is nothing.
-  public func status(_ path: String) throws(NodeFailure) -> NodeStatus? {
+  public func status(_ path: String) throws(InstallerError) -> NodeStatus? {
     switch calls.status(root, path) {
     case .success(let status): return status
     case .failure(let reason):
@@ -66,7 +49,7 @@ public struct NodeTree {
   }
 
   /// Where a link leads; `nil` when there is none.
-  public func link(_ path: String) throws(NodeFailure) -> String? {
+  public func link(_ path: String) throws(InstallerError) -> String? {
     guard let status = try status(path), status.kind == .link else { return nil }
     switch calls.readLink(root, path) {
     case .success(let target): return target
@@ -79,7 +62,7 @@ public struct NodeTree {
 
   /// Where a path leads when the links in it are followed, none of them out of the root: for looking at what the
   /// system brings, never for writing. `nil` when there is nothing.
-  public func resolved(_ path: String) throws(NodeFailure) -> String? {
+  public func resolved(_ path: String) throws(InstallerError) -> String? {
     var todo = Array(
       path.utf8.split(separator: 47).map { String(decoding: Array($0), as: UTF8.self) }.reversed())
     var done: [String] = []
@@ -106,8 +89,8 @@ public struct NodeTree {
 
   /// Opens a folder, works in it, closes it.
   public func inFolder<Value>(
-    _ path: String, _ body: (Int32) throws(NodeFailure) -> Value
-  ) throws(NodeFailure) -> Value {
+    _ path: String, _ body: (Int32) throws(InstallerError) -> Value
+  ) throws(InstallerError) -> Value {
     let folder = calls.openFolder(root, path)
     try check(folder, "open", path)
     defer { _ = calls.close(folder) }
@@ -116,8 +99,8 @@ public struct NodeTree {
 
   /// Opens a file, works on it, closes it.
   public func withFile<Value>(
-    _ path: String, _ body: (Int32) throws(NodeFailure) -> Value
-  ) throws(NodeFailure) -> Value {
+    _ path: String, _ body: (Int32) throws(InstallerError) -> Value
+  ) throws(InstallerError) -> Value {
     let file = calls.openFile(root, path)
     try check(file, "open", path)
     defer { _ = calls.close(file) }
@@ -125,19 +108,19 @@ public struct NodeTree {
   }
 
   /// Makes an open file's name and content outlive a crash of the machine, or a folder's entries.
-  public func sync(_ path: String) throws(NodeFailure) {
-    try inFolder(path) { folder throws(NodeFailure) in try check(calls.sync(folder), "sync", path) }
+  public func sync(_ path: String) throws(InstallerError) {
+    try inFolder(path) { folder throws(InstallerError) in try check(calls.sync(folder), "sync", path) }
   }
 
   /// Makes all of the folder's file system outlive a crash of the machine.
-  public func syncAll(_ path: String) throws(NodeFailure) {
-    try inFolder(path) { folder throws(NodeFailure) in
+  public func syncAll(_ path: String) throws(InstallerError) {
+    try inFolder(path) { folder throws(InstallerError) in
       try check(calls.syncFileSystem(folder), "sync", path)
     }
   }
 
   /// A plain file's bytes; `nil` when there is none.
-  public func read(_ path: String, limit: Int) throws(NodeFailure) -> [UInt8]? {
+  public func read(_ path: String, limit: Int) throws(InstallerError) -> [UInt8]? {
     let file = calls.openFile(root, path)
     if file == -NodeErrno.missing.number { return nil }
     try check(file, "open", path)
@@ -156,14 +139,14 @@ public struct NodeTree {
   /// Reads once.
   public func fill(
     _ buffer: inout [UInt8], from file: Int32, at offset: Int, _ path: String
-  ) throws(NodeFailure) -> Int {
+  ) throws(InstallerError) -> Int {
     let count = unsafe buffer.withUnsafeMutableBytes { unsafe calls.read(file, $0, at: offset) }
     if count < 0 { throw failure("read", path, NodeErrno(Int32(-count))) }
     return count
   }
 
   /// Writes all of the bytes.
-  public func write(_ bytes: [UInt8], to file: Int32, _ path: String) throws(NodeFailure) {
+  public func write(_ bytes: [UInt8], to file: Int32, _ path: String) throws(InstallerError) {
     var done = 0
     while done < bytes.count {
       let start = done
@@ -181,12 +164,12 @@ public struct NodeTree {
   /// theirs. With `isDurable` it is on the disk when this returns.
   public func create(
     _ path: String, mode: UInt32, owner: (user: UInt32, group: UInt32)? = nil, isDurable: Bool,
-    _ body: (Int32) throws(NodeFailure) -> Void
-  ) throws(NodeFailure) {
+    _ body: (Int32) throws(InstallerError) -> Void
+  ) throws(InstallerError) {
     let isRoots = owner.map { $0 == (0, 0) } ?? true
     let file = calls.create(root, path, mode: isRoots ? mode : 0o600)
     try check(file, "create", path)
-    do throws(NodeFailure) {
+    do throws(InstallerError) {
       try body(file)
       if let owner { try give(file, to: owner, path) }
       if !isRoots, mode != 0o600 { try check(calls.changeMode(file, mode), "change the mode of", path) }
@@ -202,7 +185,7 @@ public struct NodeTree {
   /// Looking costs less than giving a file to whom it belongs, which is a change to the disk.
   private func give(
     _ file: Int32, to owner: (user: UInt32, group: UInt32), _ path: String
-  ) throws(NodeFailure) {
+  ) throws(InstallerError) {
     if case .success(let status) = calls.status(file), (status.owner, status.group) == owner { return }
     try check(calls.changeOwner(file, owner.user, owner.group), "change the owner of", path)
   }
@@ -214,7 +197,7 @@ public struct NodeTree {
 
   /// Makes a directory unless there is one, which others may make at the same time. Says whether it did.
   @discardableResult
-  public func makeMissingFolder(_ path: String, mode: UInt32) throws(NodeFailure) -> Bool {
+  public func makeMissingFolder(_ path: String, mode: UInt32) throws(InstallerError) -> Bool {
     if try status(path)?.kind == .directory { return false }
     let result = calls.makeFolder(root, path, mode: mode)
     if result == -NodeErrno.exists.number, try status(path)?.kind == .directory { return false }
@@ -223,17 +206,17 @@ public struct NodeTree {
   }
 
   /// Makes a folder.
-  public func makeFolder(_ path: String, mode: UInt32) throws(NodeFailure) {
+  public func makeFolder(_ path: String, mode: UInt32) throws(InstallerError) {
     try check(calls.makeFolder(root, path, mode: mode), "create", path)
   }
 
   /// Makes a symbolic link.
-  public func makeLink(_ target: String, at path: String) throws(NodeFailure) {
+  public func makeLink(_ target: String, at path: String) throws(InstallerError) {
     try check(calls.makeLink(target, root, path), "create the link", path)
   }
 
   /// Renames, replacing what is there.
-  public func rename(_ path: String, to other: String) throws(NodeFailure) {
+  public func rename(_ path: String, to other: String) throws(InstallerError) {
     try check(calls.rename(root, path, to: other), "rename", path)
   }
 
@@ -243,14 +226,14 @@ public struct NodeTree {
   }
 
   /// Removes a file or link; that there is none is no failure.
-  public func remove(_ path: String) throws(NodeFailure) {
+  public func remove(_ path: String) throws(InstallerError) {
     let result = calls.remove(root, path)
     if result != -NodeErrno.missing.number { try check(result, "remove", path) }
   }
 
   /// Removes a folder if it is empty; says whether it is gone.
   @discardableResult
-  public func removeEmptyFolder(_ path: String) throws(NodeFailure) -> Bool {
+  public func removeEmptyFolder(_ path: String) throws(InstallerError) -> Bool {
     let result = calls.removeFolder(root, path)
     if result == -NodeErrno.missing.number { return true }
     if result == -NodeErrno.notEmpty.number || result == -NodeErrno.exists.number { return false }
@@ -259,8 +242,8 @@ public struct NodeTree {
   }
 
   /// The names in a folder, in order.
-  public func list(_ path: String) throws(NodeFailure) -> [String] {
-    try inFolder(path) { folder throws(NodeFailure) in
+  public func list(_ path: String) throws(InstallerError) -> [String] {
+    try inFolder(path) { folder throws(InstallerError) in
       switch calls.list(folder) {
       case .success(let names): return names
       case .failure(let reason): throw failure("list", path, reason)
@@ -269,10 +252,10 @@ public struct NodeTree {
   }
 
   /// Removes what a path is, with all below it, following no link.
-  public func removeTree(_ path: String) throws(NodeFailure) {
+  public func removeTree(_ path: String) throws(InstallerError) {
     guard let status = try status(path) else { return }
     guard status.kind == .directory else { return try remove(path) }
-    try inFolder(path) { folder throws(NodeFailure) in
+    try inFolder(path) { folder throws(InstallerError) in
       let inner = NodeTree(calls: calls, root: folder, above: path == "." ? above : above + path + "/")
       for name in try inner.list(".") { try inner.removeTree(name) }
     }

@@ -15,14 +15,14 @@ public final class OpenFolders {
 
   /// Works in a directory, whose path is empty for `top`. Returns `nil` if it is missing or is not a directory.
   public func inFolder<Value>(
-    _ path: String, _ body: (NodeTree) throws(NodeFailure) -> Value
-  ) throws(NodeFailure) -> Value? {
+    _ path: String, _ body: (NodeTree) throws(InstallerError) -> Value
+  ) throws(InstallerError) -> Value? {
     defer { withExtendedLifetime(self) {} }
     guard let folder = try folder(path) else { return nil }
     return try body(folder)
   }
 
-  private func folder(_ path: String) throws(NodeFailure) -> NodeTree? {
+  private func folder(_ path: String) throws(InstallerError) -> NodeTree? {
     if open.isEmpty { open = [("", try Self.enter(top, in: tree))] }
     if let last = open.last, last.path == path { return last.folder }
     let bytes: [UInt8] = Array(path.utf8) + [47]
@@ -43,7 +43,7 @@ public final class OpenFolders {
     return open[open.count - 1].folder
   }
 
-  private static func enter(_ name: String, in outer: NodeTree) throws(NodeFailure) -> NodeTree? {
+  private static func enter(_ name: String, in outer: NodeTree) throws(InstallerError) -> NodeTree? {
     let folder: Int32 = outer.calls.openFolder(outer.root, name)
     if folder >= 0 { return NodeTree(calls: outer.calls, root: folder, above: outer.above + name + "/") }
     guard [.missing, .notDirectory, .link].contains(NodeErrno(-folder)) else {

@@ -209,7 +209,7 @@ import Testing
         let cut = manager.calls()
         cut.before = { name, call in
           let isSwitched = cut.changes.contains {
-            if case .rename(_, Places.current) = $0 { true } else { false }
+            if case .rename(_, NodePaths.current) = $0 { true } else { false }
           }
           if name == "run", isSwitched, cut.killBefore == nil { cut.killBefore = call - 1 }
         }

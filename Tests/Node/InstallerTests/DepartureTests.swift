@@ -42,7 +42,7 @@ import Testing
   }
 
   private func write(_ text: String, to path: String, _ demo: Demo) throws {
-    try HostFile.makeDirectories(demo.root + "/" + Places.parent(path), mode: 0o755)
+    try HostFile.makeDirectories(demo.root + "/" + NodePaths.parent(of: path), mode: 0o755)
     try? HostFile.removeTree(demo.root + "/" + path)
     try HostFile.write(Array(text.utf8), to: demo.root + "/" + path, mode: 0o644)
   }
@@ -100,7 +100,7 @@ import Testing
   @Test func `remove keeps a file that was edited through its link`() throws {
     try Demo.with { demo in
       _ = try takeOver(demo)
-      let script = "echo EDIT=1 | tee -a \"$0\"/\(Places.releases)/*/files/\(Self.own)"
+      let script = "echo EDIT=1 | tee -a \"$0\"/\(NodePaths.releases)/*/files/\(Self.own)"
       try #require(try HostProgram.run(["sh", "-c", script, demo.root]).status == 0)
       #expect(demo.run("remove", "--dry-run").output.contains("keeps the edited /\(Self.own)"))
       #expect(demo.run("remove", "--no-start").status == 0)
@@ -112,14 +112,15 @@ import Testing
   @Test func `a unit of the host is enabled again when a later release drops it`() throws {
     try Demo.with { demo in
       let (name, link) = ("demo-cluster-join.service", "multi-user.target.wants/demo-cluster-join.service")
-      try write("[Service]\nExecStart=/bin/true\n", to: Places.units + name, demo)
-      let script = "mkdir -p \"${0%/*}\" && ln -s /\(Places.units + name) \"$0\""
+      try write("[Service]\nExecStart=/bin/true\n", to: NodePaths.unitDirectory + name, demo)
+      let script = "mkdir -p \"${0%/*}\" && ln -s /\(NodePaths.unitDirectory + name) \"$0\""
       try #require(
-        try HostProgram.run(["sh", "-c", script, "\(demo.root)/\(Places.units + link)"]).status == 0)
-      let before = try files(demo.root)[Places.units + link]
+        try HostProgram.run(["sh", "-c", script, "\(demo.root)/\(NodePaths.unitDirectory + link)"]).status
+          == 0)
+      let before = try files(demo.root)[NodePaths.unitDirectory + link]
       try install(try bundle(demo), demo, "--skip", "ND040")
       try install(try demo.write(Demo.draft(2).bytes(demo.signer), "release2"), demo)
-      #expect(try before != nil && files(demo.root)[Places.units + link] == before)
+      #expect(try before != nil && files(demo.root)[NodePaths.unitDirectory + link] == before)
     }
   }
 

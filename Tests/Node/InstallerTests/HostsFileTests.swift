@@ -110,7 +110,7 @@ import Testing
       try #require(try install(1, Self.names, demo).status == 0)
       try write(Self.own, demo, to: "hosts.before-imagegen")
       try HostFile.removeTree(demo.root + "/etc/hosts")
-      try HostFile.link(demo.root + "/etc/hosts", to: Places.target(of: "etc/hosts"))
+      try HostFile.link(demo.root + "/etc/hosts", to: NodePaths.linkTarget(for: "etc/hosts"))
       #expect(demo.run("attest").status == 0)
       try #require(try install(2, Self.names, demo).status == 0)
       #expect(try read(demo) == merged(Self.own))

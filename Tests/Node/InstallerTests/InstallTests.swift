@@ -225,10 +225,10 @@ import Testing
       defer { _ = calls.close(root) }
       let log = TransactionLog(NodeTree(calls: calls, root: root))
       try log.begin([.begin(old: demo.digests[0], new: demo.digests[1], stages: true)])
-      for folder in [Places.set(demo.digests[1]), Places.release(demo.digests[1])] {
+      for folder in [NodePaths.set(demo.digests[1]), NodePaths.release(demo.digests[1])] {
         try HostFile.makeDirectories(demo.root + "/" + folder, mode: 0o755)
       }
-      let path = demo.root + "/" + Places.set(demo.digests[1]) + "/manifest.json"
+      let path = demo.root + "/" + NodePaths.set(demo.digests[1]) + "/manifest.json"
       try HostFile.write(Array(manifest.utf8), to: path, mode: 0o644)
       #expect(demo.run("recover").status == 33)
       #expect(try Demo.snapshot(demo.root) == before)
@@ -240,7 +240,7 @@ import Testing
   @Test(.requires(.openSSL)) func versionsOfSymbolsAreThere() throws {
     try Demo.with { demo in
       for path in ["lib64/ld-linux-x86-64.so.2", "lib/x86_64-linux-gnu/libc.so.6"] {
-        try HostFile.makeDirectories(demo.root + "/" + Places.parent(path), mode: 0o755)
+        try HostFile.makeDirectories(demo.root + "/" + NodePaths.parent(of: path), mode: 0o755)
         try #require(try HostProgram.run(["cp", "-L", "/" + path, demo.root + "/" + path]).status == 0)
       }
       let program = try HostFile.read("/bin/true", limit: 1 << 24)

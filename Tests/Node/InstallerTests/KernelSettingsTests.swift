@@ -40,8 +40,8 @@ import Testing
           == path.hasPrefix("etc"))
       try #require(demo.run(["install", first] + words).status == 0)
       let last = try #require(try HostFile.list(folder).map(\.name).max())
-      #expect(last > Places.name(path) && last.hasSuffix("-imagegen.conf"))
-      let stored = demo.root + "/" + Places.stored("etc/sysctl.d/" + last, in: try activeName(demo))
+      #expect(last > NodePaths.lastComponent(of: path) && last.hasSuffix("-imagegen.conf"))
+      let stored = demo.root + "/" + NodePaths.stored("etc/sysctl.d/" + last, in: try activeName(demo))
       #expect(try HostFile.read(stored, limit: 100) == Array("net.core.somaxconn = 2048\n".utf8))
       #expect(demo.run("attest").status == 0)
 
@@ -55,7 +55,7 @@ import Testing
   }
 
   private func activeName(_ demo: Demo) throws -> String {
-    Places.name(try HostFile.target(of: demo.root + "/" + Places.current))
+    NodePaths.lastComponent(of: try HostFile.target(of: demo.root + "/" + NodePaths.current))
   }
 
   @Test func `a key names the same setting with dots and with slashes`() {

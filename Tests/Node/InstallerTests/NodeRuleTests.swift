@@ -111,7 +111,7 @@ import Repository
 
   private static func put(_ demo: Demo, _ path: String, _ text: String) throws {
     let full = demo.root + "/" + path
-    try HostFile.makeDirectories(demo.root + "/" + Places.parent(path), mode: 0o755)
+    try HostFile.makeDirectories(demo.root + "/" + NodePaths.parent(of: path), mode: 0o755)
     try HostFile.write(Array(text.utf8), to: full, mode: 0o644)
   }
   private func put(_ demo: Demo, _ path: String, _ text: String) throws { try Self.put(demo, path, text) }

@@ -43,7 +43,7 @@ import Testing
 
   /// Keeps its size.
   private func change(_ demo: Demo) throws -> String {
-    let path = "\(demo.root)/\(Places.stored(Self.shared, in: demo.digests[0]))"
+    let path = "\(demo.root)/\(NodePaths.stored(Self.shared, in: demo.digests[0]))"
     let bytes = try HostFile.read(path, limit: 1 << 20)
     try HostFile.write(bytes.reversed(), to: path, mode: 0o644)
     return SHA256.digest(of: bytes).description

@@ -22,7 +22,7 @@ import Testing
     let attested = demo.run("attest")
     #expect(attested.status == 0, "\(attested.errors)")
     return demo.root + "/"
-      + Places.stored(Self.data, in: SHA256.digest(of: try draft.manifest.encoded()).description)
+      + NodePaths.stored(Self.data, in: SHA256.digest(of: try draft.manifest.encoded()).description)
   }
 
   private func kind(_ demo: Demo, _ path: String) throws -> FileKind? {
@@ -90,7 +90,7 @@ import Testing
 
   private func write(_ demo: Demo, _ text: String, to path: String) throws {
     let place = try Invariants.place(of: Self.data + path, demo.root)
-    try HostFile.makeDirectories(Places.parent(place), mode: 0o755)
+    try HostFile.makeDirectories(NodePaths.parent(of: place), mode: 0o755)
     try HostFile.write(Array(text.utf8), to: place, mode: 0o644)
   }
 

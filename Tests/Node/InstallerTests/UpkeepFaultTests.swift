@@ -52,7 +52,7 @@ import Testing
         #expect(try Demo.snapshot(demo.root + "/etc") == release, "\(label)")
         let next = demo.run(words, calls: calls(), root: "/")
         #expect(next.status == 0 && manager.isRunning("demo.service"), "\(label): \(next.errors)")
-        #expect(try HostFile.status(demo.root + "/" + Places.unsettled) == nil, "\(label)")
+        #expect(try HostFile.status(demo.root + "/" + NodePaths.unsettledUnits) == nil, "\(label)")
         #expect(demo.run("attest").status == 0, "\(label)")
       }
     }

@@ -126,7 +126,7 @@ enum FuzzedUnits {
     }
   }
 
-  /// Places are inside their files, fixes can be applied, and only printable text comes out.
+  /// NodePaths are inside their files, fixes can be applied, and only printable text comes out.
   private static func check(_ report: Report, _ entries: [UnitFolderEntry]) {
     var texts: [SourceID: [UInt8]] = [:]
     for entry in entries {

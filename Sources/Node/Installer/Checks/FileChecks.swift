@@ -2,86 +2,86 @@ internal import BundleReading
 internal import Bundles
 internal import InstallerCalls
 
-extension Inspection {
-  /// Nothing foreign is in the way, nobody has changed what is active, and the installer's folders are its own.
-  mutating func layout() throws(NodeFailure) {
-    for path in ["etc", "var", "var/lib", Places.state, Places.releases] {
+/// Checks that no foreign file is in the way, the active release is unedited, and the installer's directories are its own.
+final class FileChecks: NodeCheck {
+  func run() throws(InstallerError) {
+    for path in ["etc", "var", "var/lib", NodePaths.stateDirectory, NodePaths.releases] {
       guard let status = try tree.status(path) else { continue }
       if status.kind != .directory || status.mode & 0o022 != 0 || status.owner != 0 {
-        refuse(.ownFolder, "/\(path) must be a directory that only root can write to", path)
+        addFinding(.ownFolder, "/\(path) must be a directory that only root can write to", subject: path)
       }
     }
-    let known = current?.links ?? [:]
+    let known = active?.links ?? [:]
     let secrets = Set(manifest.secrets.map { $0.path })
     var (absent, clear, obstacles) = (Set<String>(), Set<String>(), Set<String>())
-    let made = current?.manifest.host.madeFiles ?? []
+    let made = active?.manifest.host.madeFiles ?? []
     var foreign: [String] = []
-    let replaced: ReplacedFolders = ReplacedFolders(tree, of: current)
+    let replaced: ReplacedDirectories = ReplacedDirectories(tree, of: active)
     let unknown: [BundleManifest.File] = bundle == nil ? manifest.trees : []
-    let linked: [String] = manifest.linkedPaths(beside: treeLinks).filter { path in
+    let linked: [String] = manifest.linkedPaths(beside: inspection.treeLinks).filter { path in
       !unknown.contains { $0.encloses(path) }
     }
-    for path in linked + manifest.host.madeFiles + brought.keys.sorted()
+    for path in linked + manifest.host.madeFiles + inspection.newSecrets.keys.sorted()
     where known[path] == nil && !made.contains(path) && !replaced.isBehindLink(path) {
-      if path.hasPrefix(Places.state + "/"), isOwn(path) {
-        refuse(.ownFolder, "this path is reserved for the installer", path)
+      if path.hasPrefix(NodePaths.stateDirectory + "/"), isOwn(path) {
+        addFinding(.ownFolder, "this path is reserved for the installer", subject: path)
         continue
       }
-      if absent.contains(Places.parent(path)) { continue }
-      if clear.insert(Places.parent(path)).inserted, let other = try obstacle(above: path) {
-        absent.insert(Places.parent(path))
+      if absent.contains(NodePaths.parent(of: path)) { continue }
+      if clear.insert(NodePaths.parent(of: path)).inserted, let other = try obstacle(above: path) {
+        absent.insert(NodePaths.parent(of: path))
         guard obstacles.insert(other).inserted else { continue }
-        refuse(
-          .ownFolder, "the release needs a directory here, but this is a link or a file", other,
+        addFinding(
+          .ownFolder, "the release needs a directory here, but this is a link or a file", subject: other,
           help: "replace it with a directory")
         continue
       }
-      guard let status = try lookAt(path) else {
-        if try tree.status(Places.parent(path)) == nil { absent.insert(Places.parent(path)) }
+      guard let status = try tree.find(path) else {
+        if try tree.status(NodePaths.parent(of: path)) == nil { absent.insert(NodePaths.parent(of: path)) }
         continue
       }
-      if status.kind == .link, try tree.link(path) == Places.target(of: path) { continue }
+      if status.kind == .link, try tree.link(path) == NodePaths.linkTarget(for: path) { continue }
       if status.kind == .directory, !manifest.host.madeFiles.contains(path), try replaced.canGo(path) {
         continue
       }
       if path == HostsFile.path, status.kind == .file {
         // With the manifest alone nobody knows.
-        guard let text = texts[path] else { continue }
-        if let line = try HostsFile(tree: tree).contradiction(of: text, after: current) {
-          refuse(
-            .foreignFile, "this line gives a name of the release another address: \(line)", path,
+        guard let text = inspection.texts[path] else { continue }
+        if let line = try HostsFile(tree: tree).contradiction(of: text, after: active) {
+          addFinding(
+            .foreignFile, "this line gives a name of the release another address: \(line)", subject: path,
             help: "remove the line, or use --skip ND040 to make it a comment")
         }
         continue
       }
       if try !manifest.repeatsMask(at: path, in: tree) { foreign.append(path) }
     }
-    let pristine = NodePackages(tree, root: options.root)?.pristine(foreign) ?? []
+    let pristine = context.findPackageManager()?.pristine(foreign) ?? []
     for path in foreign where !pristine.contains(path) {
-      refuse(
-        .foreignFile, "a file that does not come from a bundle is in the way", path,
+      addFinding(
+        .foreignFile, "a file that does not come from a bundle is in the way", subject: path,
         help: secrets.contains(path)
           ? "remove the file, or drop --secrets to keep it"
           : "remove the file, or use --skip ND040 to set it aside")
     }
-    for (path, text) in texts.sorted(by: { $0.key < $1.key })
+    for (path, text) in inspection.texts.sorted(by: { $0.key < $1.key })
     where !Self.isDocument(path) && Self.hasPlaceholder(text) {
-      refuse(.missingContent, "a <PLACEHOLDER> was not filled in", path)
+      addFinding(.missingContent, "a <PLACEHOLDER> was not filled in", subject: path)
     }
     // Those of units that are there already are edits of the active release.
     for path in try Attestation.dropIns(tree, of: manifest) where known[path] == nil {
       let unit = UnitSettings.unitName(ofFile: path)
-      guard !(current?.manifest.units.contains { $0.name == unit } ?? false) else { continue }
-      refuse(
-        .foreignFile, "a drop-in that does not come from a bundle changes \(unit)", path,
+      guard !(active?.manifest.units.contains { $0.name == unit } ?? false) else { continue }
+      addFinding(
+        .foreignFile, "a drop-in that does not come from a bundle changes \(unit)", subject: path,
         help: "remove the drop-in, or use --skip ND040 to set it aside")
     }
-    if let current { drift(of: current) }
+    if let active { drift(of: active) }
   }
 
   /// The outermost part of the way to a path that is there and is no directory.
-  private func obstacle(above path: String) throws(NodeFailure) -> String? {
-    for folder in Places.parents(path) {
+  private func obstacle(above path: String) throws(InstallerError) -> String? {
+    for folder in NodePaths.ancestors(of: path) {
       guard let status = try tree.status(folder) else { return nil }
       if status.kind != .directory { return folder }
     }
@@ -89,25 +89,26 @@ extension Inspection {
   }
 
   private func isOwn(_ path: String) -> Bool {
-    Places.own.contains(path) || path == ConfirmationUnit.path || path == ConfirmationUnit.link
-      || path.hasPrefix(Places.sets) || path.hasPrefix(TrustStore.folder) || path == "etc/imagegen/node"
+    NodePaths.reservedFiles.contains(path) || path == ConfirmationUnit.path || path == ConfirmationUnit.link
+      || path.hasPrefix(NodePaths.sets) || path.hasPrefix(TrustStore.folder) || path == "etc/imagegen/node"
   }
 
-  private mutating func drift(of release: InstalledRelease) {
-    do throws(NodeFailure) {
-      for difference in try Attestation(tree: tree, release: release, digests: digests).differences() {
-        refuse(
-          .edit, difference.what, difference.path,
+  private func drift(of release: InstalledRelease) {
+    do throws(InstallerError) {
+      for difference in try Attestation(tree: tree, release: release, digests: context.digests).differences()
+      {
+        addFinding(
+          .edit, difference.what, subject: difference.path,
           help: "restore the file, or use --skip ND041 to overwrite it")
       }
     } catch {
-      refuse(.edit, error.message, error.path)
+      addFinding(.edit, error.message, subject: error.path)
     }
   }
 
   /// Returns whether a file is for readers, so that a word in angle brackets is ordinary text.
   private static func isDocument(_ path: String) -> Bool {
-    let name = BundleManifest.lowercased(Places.name(path))
+    let name = BundleManifest.lowercased(NodePaths.lastComponent(of: path))
     let endsInVersion = name.utf8.last.map { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) } ?? false
     let isPlainText =
       endsInVersion || !name.utf8.contains(UInt8(ascii: "."))

@@ -1,17 +1,24 @@
-internal import BundleReading
 internal import Bundles
 internal import Digests
 internal import InstallerCalls
 
-extension Inspection {
+/// Checks the ports, addresses, clock and peers of the running system.
+final class LiveChecks: NodeCheck {
+  func run() throws(InstallerError) {
+    try checkPorts()
+    try checkAddresses()
+    checkClock()
+    try checkPeers()
+  }
+
   /// The clock is right enough to judge certificates by.
-  mutating func clock() {
+  private func checkClock() {
     if tree.calls.seconds() < manifest.epoch {
-      refuse(
+      addFinding(
         .date, "the clock is earlier than the release date",
         help: "set the clock, for example with `timedatectl set-ntp true`")
     } else if tree.calls.isClockSet() == 0 {
-      refuse(
+      addFinding(
         .clockSource, "the clock is not synchronised with a time server",
         help:
           "check with `timedatectl` that a time service runs, and that the node reaches its time server on UDP port 123"
@@ -21,19 +28,20 @@ extension Inspection {
 
   /// Units of packages that only the active release runs. Those of the host, and of a package that stays, go on.
   private var stoppingPackageUnits: [String] {
-    guard let current else { return [] }
+    guard let active else { return [] }
     let enabled: [String: String] =
-      NodePackages(tree, root: options.root)?.enabling(of: manifest.host.packages) ?? [:]
+      context.findPackageManager()?.enabling(of: manifest.host.packages) ?? [:]
     let staying: [String] =
-      tree.words(in: Places.hostUnits).flatMap { $0 } + enabled.keys.map { Places.name($0) }
-    let existing: [String] = current.manifest.units.filter { $0.isExisting }.map { $0.name }
-    return (existing + current.packageUnits).filter { name in
+      tree.readWords(in: NodePaths.hostUnits).flatMap { $0 }
+      + enabled.keys.map { NodePaths.lastComponent(of: $0) }
+    let existing: [String] = active.manifest.units.filter { $0.isExisting }.map { $0.name }
+    return (existing + active.packageUnits).filter { name in
       !staying.contains(name) && !manifest.units.contains { $0.name == name }
     }
   }
 
   /// Ports are free, or held by units that the bundle replaces.
-  mutating func ports() throws(NodeFailure) {
+  private func checkPorts() throws(InstallerError) {
     let held = try ListeningSockets.all(tree) { transport, number in
       manifest.ports.contains { $0.number == number && $0.transport == transport }
     }
@@ -54,24 +62,25 @@ extension Inspection {
       let existing: [String] = manifest.units.filter { $0.isExisting && $0.name == port.unit }.map { $0.name }
       let owner: String? = (try? socket.unit(among: existing + stopping, tree)) ?? socket.owner
       // systemd itself has the socket of a socket unit open.
-      let isActivated: Bool = (current?.manifest.ports ?? []).contains { former in
+      let isActivated: Bool = (active?.manifest.ports ?? []).contains { former in
         former.number == port.number && former.transport == port.transport && former.socket != nil
           && owner == "init.scope"
       }
       // What the release stops gives up its ports before anything starts.
-      let leaving = (current?.manifest.units ?? []).filter { !$0.isExisting }
+      let leaving = (active?.manifest.units ?? []).filter { !$0.isExisting }
       let ours =
-        (manifest.host.masks + stopping + tree.words(in: Places.removedUnits).flatMap { $0 }).contains {
-          $0 == owner
-        }
+        (manifest.host.masks + stopping + tree.readWords(in: NodePaths.removedUnits).flatMap { $0 }).contains
+      {
+        $0 == owner
+      }
         || (manifest.units + leaving).contains { unit in
           owner == unit.name || unit.startedNames.contains { $0 == owner }
         }
       guard !ours, !isActivated, told.insert("\(port.transport) \(port.number)").inserted else { continue }
-      refuse(
+      addFinding(
         .port,
         "\(port.transport) port \(port.number) is in use by \(owner ?? "a process without a unit")",
-        port.unit,
+        subject: port.unit,
         help: owner == nil
           ? "stop that process, or use another port for the service"
           : "name that unit in `existing-unit` or `replaces`, or use another port for the service")
@@ -79,7 +88,7 @@ extension Inspection {
   }
 
   /// Addresses that services are bound to are this machine's. The kernel's tables say which are (proc(5), net).
-  mutating func addresses() throws(NodeFailure) {
+  private func checkAddresses() throws(InstallerError) {
     let wanted = Set(manifest.ports.compactMap { $0.address })
     guard !wanted.isEmpty, let process = try tree.link("proc/self") else { return }
     let routes = try tree.read("proc/\(process)/net/fib_trie", limit: 16 << 20) ?? []
@@ -87,17 +96,17 @@ extension Inspection {
     let own = MachineAddresses(routes: routes, interfaces: interfaces)
     for port in manifest.ports {
       guard let address = port.address, !own.contains(address) else { continue }
-      refuse(
+      addFinding(
         .address, "no interface has address \(address), which port \(port.number) binds to",
-        port.unit, help: "bring up the network first, or assign the address to this node")
+        subject: port.unit, help: "bring up the network first, or assign the address to this node")
     }
   }
 
   /// Peers have addresses here, and enough of them answer. While a cluster forms nobody is up yet: then only names
   /// are asked for. Names are looked up in /etc/hosts, the node's and the bundle's, and by getent(1) otherwise: a
   /// static program cannot load what nsswitch.conf(5) names.
-  mutating func peers() throws(NodeFailure) {
-    let names = NameTable(tree: tree, more: texts["etc/hosts"] ?? [])
+  private func checkPeers() throws(InstallerError) {
+    let names = NameTable(tree: tree, more: inspection.texts["etc/hosts"] ?? [])
     // A bundle of which only the beginning is known may bring the names.
     let bringsNames = bundle == nil && manifest.files.contains { $0.path == "etc/hosts" }
     var addresses: [String: String] = [:]
@@ -106,7 +115,8 @@ extension Inspection {
       let address = addresses[peer.host] ?? names.addresses(peer.host).first
       guard let address else {
         if !bringsNames {
-          refuse(.peerName, "cannot resolve \(peer.host)", peer.node, help: "add it to /etc/hosts")
+          addFinding(
+            .peerName, "cannot resolve \(peer.host)", subject: peer.node, help: "add it to /etc/hosts")
         }
         continue
       }
@@ -116,36 +126,38 @@ extension Inspection {
     }
     for quorum in manifest.quorums where quorum.votes && !manifest.formsQuorum && quorum.need > 1 {
       if reached.count + 1 < quorum.need {
-        refuse(
+        addFinding(
           .quorum,
           """
           only \(reached.count) of \(quorum.size - 1) peers answer; group \(quorum.group) has no majority, \
           even with this node
           """,
-          quorum.unit, help: "start the other nodes first")
+          subject: quorum.unit, help: "start the other nodes first")
       } else if reached.count < quorum.need, quorum.need < quorum.size, restarts(quorum.unit) {
-        refuse(
+        addFinding(
           .quorum,
           """
           only \(reached.count) of \(quorum.size - 1) peers answer; group \(quorum.group) loses its majority \
           while this node restarts
           """,
-          quorum.unit, help: "start the other nodes first")
+          subject: quorum.unit, help: "start the other nodes first")
       }
     }
   }
 
   /// Whether a service is a member of its group now, and installing the bundle would stop it for a moment.
   private func restarts(_ unit: String) -> Bool {
-    guard let current, !isActive else { return false }
-    let texts = texts
-    let restarts = current.change(to: manifest, brought: brought, edited: [], texts: { texts[$0] }, in: tree)
-      .restarts
+    guard let active, !inspection.isAlreadyActive else { return false }
+    let restarts = active.change(
+      to: manifest, newSecrets: inspection.newSecrets, editedPaths: [], texts: { inspection.texts[$0] },
+      in: tree
+    )
+    .restarts
     let isRestarted = manifest.units.contains { row in
       UnitText.runs(row, as: unit) && row.startedNames.contains { restarts.contains($0) }
     }
     guard isRestarted else { return false }
-    return current.manifest.ports.contains { port in
+    return active.manifest.ports.contains { port in
       port.unit == unit && port.transport == "tcp"
         && tree.calls.connect(port.address ?? "127.0.0.1", port: port.number, milliseconds: 1000) == 0
     }

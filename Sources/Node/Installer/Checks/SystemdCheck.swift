@@ -1,29 +1,28 @@
-internal import BundleReading
 internal import Bundles
 internal import InstallerCalls
 
-extension Inspection {
-  /// systemd knows every directive that the units may have: it would pass over the others, sandboxes among them.
-  mutating func systemd() throws(NodeFailure) {
+/// Checks that systemd is new enough. It ignores directives that it does not know, including those of sandboxes.
+final class SystemdCheck: NodeCheck {
+  func run() throws(InstallerError) {
     // Earlier builders wrote 252 for every system, also for those that have less and ran their bundles.
-    guard !Self.isLower(manifest.toolVersion, "0.2.0") else { return }
+    guard !manifest.toolVersion.isEarlierVersion(than: "0.2.0") else { return }
     let wanted = manifest.target.systemdVersion
     let version: Int? = try installedSystemd() ?? runningSystemd()
     guard let found = version, found < wanted else { return }
-    refuse(
+    addFinding(
       .system, "the bundle needs systemd \(wanted) or later, but this is systemd \(found)",
       help: "set target.systemd to \(found) in the node's profile and build again, or upgrade the system")
   }
 
   /// `systemd 252 (252.39-1~deb12u1)`.
   private func runningSystemd() -> Int? {
-    guard isLive else { return nil }
+    guard context.isRunningSystem else { return nil }
     let run = tree.calls.run(["systemctl", "--version"], input: [], outputLimit: 256, milliseconds: 10_000)
     return run.status == 0 ? Self.number(in: run.output, after: "systemd ") : nil
   }
 
   /// systemd names its private library by its version, so no program has to run.
-  private func installedSystemd() throws(NodeFailure) -> Int? {
+  private func installedSystemd() throws(InstallerError) -> Int? {
     var versions: [Int] = []
     let triplet = "\(manifest.target.architecture)-linux-gnu"
     for library in ["usr/lib/\(triplet)", "usr/lib", "usr/lib64", "lib"] {

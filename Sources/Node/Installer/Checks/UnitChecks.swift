@@ -1,25 +1,24 @@
-internal import BundleReading
 internal import Bundles
 internal import InstallerCalls
 
-extension Inspection {
-  /// Units that are nobody else's, and have all they name.
-  mutating func units() throws(NodeFailure) {
+/// Checks that the release's units replace none of the host's, and that everything they refer to exists.
+final class UnitChecks: NodeCheck {
+  func run() throws(InstallerError) {
     let index = try unitIndex()
     for name in manifest.units.map({ $0.name }) + manifest.host.masks where !UnitText.isName(name) {
-      refuse(.unitText, "'\(name)' is not a valid unit name", name)
+      addFinding(.unitText, "'\(name)' is not a valid unit name", subject: name)
     }
-    for file in manifest.files where file.path.hasPrefix(Places.units) {
-      let text = texts[file.path] ?? []
-      if manifest.host.masks.contains(where: { Places.units + $0 == file.path }), file.size == 0 {
+    for file in manifest.files where file.path.hasPrefix(NodePaths.unitDirectory) {
+      let text = inspection.texts[file.path] ?? []
+      if manifest.host.masks.contains(where: { NodePaths.unitDirectory + $0 == file.path }), file.size == 0 {
         continue
       } else if UnitText.isUnit(file.path) {
-        try placed(Places.name(file.path), index)
+        try placed(NodePaths.lastComponent(of: file.path), index)
       } else {
         try dropIn(file.path)
       }
       if text.contains(0) || text.contains(where: { $0 < 32 && $0 != 10 && $0 != 9 }) {
-        refuse(.unitText, "a unit file contains control characters", file.path)
+        addFinding(.unitText, "a unit file contains control characters", subject: file.path)
       }
       try contents(file.path, UnitText.assignments(text), index)
     }
@@ -27,27 +26,27 @@ extension Inspection {
   }
 
   /// The units that the node will have.
-  private func unitIndex() throws(NodeFailure) -> UnitIndex {
-    let own = manifest.files.filter { $0.path.hasPrefix(Places.units) }.map { $0.path }
+  private func unitIndex() throws(InstallerError) -> UnitIndex {
+    let own = manifest.files.filter { $0.path.hasPrefix(NodePaths.unitDirectory) }.map { $0.path }
     var ownTexts: [String: [UInt8]] = [:]
-    for path in own { ownTexts[path] = texts[path] ?? [] }
+    for path in own { ownTexts[path] = inspection.texts[path] ?? [] }
     let links = UnitText.enabled(manifest, ownTexts)
-    let gone = (current?.links.keys.sorted() ?? []).filter { ownTexts[$0] == nil && links[$0] == nil }
+    let gone = (active?.links.keys.sorted() ?? []).filter { ownTexts[$0] == nil && links[$0] == nil }
     return try UnitIndex(tree, texts: ownTexts, links: links, gone: Set(gone))
   }
 
   /// Nothing that starts with the next boot waits for itself, for systemd would leave a unit out; and nothing needs a
   /// unit that goes with the release before.
-  private mutating func order(_ index: UnitIndex) throws(NodeFailure) {
+  private func order(_ index: UnitIndex) throws(InstallerError) {
     let own = manifest.units.flatMap { $0.startedNames }
-    let former = Set((current?.manifest.units ?? []).flatMap { $0.startedNames })
+    let former = Set((active?.manifest.units ?? []).flatMap { $0.startedNames })
     guard !own.isEmpty || !former.isEmpty else { return }
     let graph = try UnitGraph(index, from: ["default.target"] + own)
     for name in graph.units.keys.sorted() where !own.contains(name) {
       for other in graph.units[name]?.requires ?? []
       where former.contains(other) && index.path(of: other) == nil {
-        refuse(
-          .requiredUnit, "this release removes it, but \(name) requires it", other,
+        addFinding(
+          .requiredUnit, "this release removes it, but \(name) requires it", subject: other,
           help: "disable \(name) first")
       }
     }
@@ -55,50 +54,51 @@ extension Inspection {
     for name in own.sorted() where stuck.contains(name) {
       guard let cycle = graph.cycle(through: name) else { continue }
       // One says it: others of the same circle would say the same.
-      return refuse(
-        .orderingCycle, "ordering cycle: \(cycle.joined(separator: " after "))", name,
+      return addFinding(
+        .orderingCycle, "ordering cycle: \(cycle.joined(separator: " after "))", subject: name,
         help: "remove one of these dependencies; otherwise systemd skips one of the units at boot")
     }
   }
 
   /// A unit that takes the place of one that the system brings, or that is masked.
-  private mutating func placed(_ name: String, _ index: UnitIndex) throws(NodeFailure) {
-    if !UnitText.isName(name) { refuse(.unitText, "'\(name)' is not a valid unit name", name) }
+  private func placed(_ name: String, _ index: UnitIndex) throws(InstallerError) {
+    if !UnitText.isName(name) { addFinding(.unitText, "'\(name)' is not a valid unit name", subject: name) }
     for folder in ["usr/lib/systemd/system", "lib/systemd/system"] {
       guard let found = try tree.resolved(folder), try tree.status(found + "/" + name) != nil else {
         continue
       }
-      refuse(
-        .foreignUnit, "\(name) is a system unit", name,
+      addFinding(
+        .foreignUnit, "\(name) is a system unit", subject: name,
         help: "use it with `existing-unit`, or set another `unit-name` and name it in `replaces`")
       break
     }
-    if try tree.link(Places.units + name) == "/dev/null" {
-      refuse(.mask, "\(name) is masked", name, help: "run `systemctl unmask \(name)`")
-    } else if let place = index.path(of: name), place != Places.units + name {
-      refuse(.foreignUnit, "/\(place) overrides the unit", name, help: "run `systemctl revert \(name)`")
+    if try tree.link(NodePaths.unitDirectory + name) == "/dev/null" {
+      addFinding(.mask, "\(name) is masked", subject: name, help: "run `systemctl unmask \(name)`")
+    } else if let place = index.path(of: name), place != NodePaths.unitDirectory + name {
+      addFinding(
+        .foreignUnit, "/\(place) overrides the unit", subject: name, help: "run `systemctl revert \(name)`")
     }
   }
 
   /// Drop-ins belong to units of the bundle: others' are not its to change.
-  private mutating func dropIn(_ path: String) throws(NodeFailure) {
-    let folder = Places.name(Places.parent(path))
-    guard folder.hasSuffix(".d"), Places.parent(Places.parent(path)) + "/" == Places.units else {
-      return refuse(.foreignUnit, "not a unit or a drop-in", path)
+  private func dropIn(_ path: String) throws(InstallerError) {
+    let folder = NodePaths.lastComponent(of: NodePaths.parent(of: path))
+    guard folder.hasSuffix(".d"),
+      NodePaths.parent(of: NodePaths.parent(of: path)) + "/" == NodePaths.unitDirectory
+    else {
+      return addFinding(.foreignUnit, "not a unit or a drop-in", subject: path)
     }
     let unit = String(folder.dropLast(2))
     if !manifest.units.contains(where: { $0.name == unit }) {
-      refuse(.foreignUnit, "a drop-in for \(unit), which is not part of the bundle", path)
+      addFinding(.foreignUnit, "a drop-in for \(unit), which is not part of the bundle", subject: path)
     }
   }
 
-  private mutating func contents(
+  private func contents(
     _ path: String, _ lines: [(key: String, value: String)], _ index: UnitIndex
-  ) throws(NodeFailure) {
+  ) throws(InstallerError) {
     let made = Set(manifest.users.map { $0.name })
-    let accounts = Accounts(
-      passwd: try tree.read("etc/passwd", limit: Accounts.fileLimit) ?? [],
-      group: try tree.read("etc/group", limit: Accounts.fileLimit) ?? [])
+    let accounts = try Accounts(tree)
     for line in lines {
       switch line.key {
       case "Requires", "Requisite", "BindsTo":
@@ -109,7 +109,7 @@ extension Inspection {
         if !made.contains(line.value), !line.value.isEmpty, accounts.owner(line.value) == nil,
           UInt32(line.value) == nil, !line.value.utf8.contains(37), !isDynamic(lines)
         {
-          refuse(.unitAccount, "user \(line.value) in User= does not exist", path)
+          addFinding(.unitAccount, "user \(line.value) in User= does not exist", subject: path)
         }
       default: break
       }
@@ -120,36 +120,20 @@ extension Inspection {
     lines.contains { $0.key == "DynamicUser" && ["yes", "true", "1", "on"].contains($0.value) }
   }
 
-  private mutating func required(_ name: String, by path: String, _ index: UnitIndex) throws(NodeFailure) {
+  private func required(_ name: String, by path: String, _ index: UnitIndex) throws(InstallerError) {
     guard UnitText.isName(name), !name.utf8.contains(64), !name.utf8.contains(92) else { return }
     if manifest.units.contains(where: { $0.name == name }) { return }
     if let unit = try index.unit(name) {
       if unit.isMasked {
-        refuse(.mask, "\(name) is required but masked", path, help: "run `systemctl unmask \(name)`")
+        addFinding(
+          .mask, "\(name) is required but masked", subject: path, help: "run `systemctl unmask \(name)`")
       }
       return
     }
     if manifest.host.quadletUnits.contains(name) { return }
     // Mounts, slices and devices are made by systemd itself.
     for kind in [".mount", ".slice", ".device", ".swap"] where name.hasSuffix(kind) { return }
-    refuse(.requiredUnit, "\(name) is required but does not exist", path)
+    addFinding(.requiredUnit, "\(name) is required but does not exist", subject: path)
   }
 
-  /// The names in `${NAME}`; `$${` is a dollar sign.
-  static func variables(_ value: String) -> [String] {
-    let bytes = Array(value.utf8)
-    var names: [String] = []
-    var index = 0
-    while index + 1 < bytes.count {
-      if bytes[index] == 36, bytes[index + 1] == 36 {
-        index += 2
-      } else if bytes[index] == 36, bytes[index + 1] == 123, let end = bytes[index...].firstIndex(of: 125) {
-        names.append(String(decoding: bytes[(index + 2)..<end], as: UTF8.self))
-        index = end
-      } else {
-        index += 1
-      }
-    }
-    return names
-  }
 }

@@ -9,7 +9,7 @@ struct UnitGraph {
   private var names: [String: String] = [:]
   private var waits: [String: Set<String>] = [:]
 
-  init(_ index: UnitIndex, from roots: [String]) throws(NodeFailure) {
+  init(_ index: UnitIndex, from roots: [String]) throws(InstallerError) {
     var todo = roots
     while let name = todo.popLast() {
       guard names[name] == nil, let unit = try index.unit(name) else { continue }

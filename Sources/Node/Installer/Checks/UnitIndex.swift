@@ -1,4 +1,3 @@
-internal import BundleReading
 internal import Bundles
 internal import InstallerCalls
 
@@ -38,12 +37,12 @@ struct UnitIndex {
   /// release before has and this one has not.
   init(
     _ tree: NodeTree, texts: [String: [UInt8]], links: [String: String], gone: Set<String>
-  ) throws(NodeFailure) {
+  ) throws(InstallerError) {
     self.tree = tree
     self.texts = texts
     var seen = Set<String>()
     for folder in Self.folders {
-      let isOurs = folder + "/" == Places.units
+      let isOurs = folder + "/" == NodePaths.unitDirectory
       let found = try tree.resolved(folder)
       if let found, seen.insert(found).inserted, try tree.status(found)?.kind == .directory {
         for name in try tree.list(found) where !gone.contains(found + "/" + name) {
@@ -59,12 +58,12 @@ struct UnitIndex {
         }
       }
       guard isOurs else { continue }
-      for path in texts.keys.sorted() + links.keys.sorted() where path.hasPrefix(Places.units) {
-        let name = Places.name(path)
+      for path in texts.keys.sorted() + links.keys.sorted() where path.hasPrefix(NodePaths.unitDirectory) {
+        let name = NodePaths.lastComponent(of: path)
         if UnitText.isUnit(path) {
           if files[name] == nil { files[name] = path }
         } else {
-          beside[Places.name(Places.parent(path)), default: []].append(path)
+          beside[NodePaths.lastComponent(of: NodePaths.parent(of: path)), default: []].append(path)
         }
       }
     }
@@ -74,7 +73,7 @@ struct UnitIndex {
   func path(of name: String) -> String? { files[name] ?? Self.template(name).flatMap { files[$0] } }
 
   /// A unit as it will be loaded; `nil` where there is none of the name.
-  func unit(_ name: String) throws(NodeFailure) -> Unit? {
+  func unit(_ name: String) throws(InstallerError) -> Unit? {
     guard let path = path(of: name) else { return nil }
     var unit = Unit(name: name)
     var text = texts[path]
@@ -84,8 +83,8 @@ struct UnitIndex {
         unit.isMasked = true
         return unit
       }
-      if let target, UnitText.isName(Places.name(target)), !name.utf8.contains(64) {
-        unit.name = Places.name(target)
+      if let target, UnitText.isName(NodePaths.lastComponent(of: target)), !name.utf8.contains(64) {
+        unit.name = NodePaths.lastComponent(of: target)
       }
       if let place = target == nil ? path : try tree.resolved(path) {
         text = try tree.read(place, limit: UnitText.limit)
@@ -105,8 +104,8 @@ struct UnitIndex {
       }
     }
     for folder in names {
-      unit.pulls += (beside[folder + ".wants"] ?? []).map { Places.name($0) }
-      let required = (beside[folder + ".requires"] ?? []).map { Places.name($0) }
+      unit.pulls += (beside[folder + ".wants"] ?? []).map { NodePaths.lastComponent(of: $0) }
+      let required = (beside[folder + ".requires"] ?? []).map { NodePaths.lastComponent(of: $0) }
       unit.pulls += required
       unit.requires += required
     }

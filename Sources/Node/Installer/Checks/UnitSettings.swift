@@ -24,7 +24,9 @@ struct UnitSettings {
 
   /// Returns the name of the unit that a unit file or drop-in belongs to.
   static func unitName(ofFile path: String) -> String {
-    UnitText.isUnit(path) ? Places.name(path) : String(Places.name(Places.parent(path)).dropLast(2))
+    UnitText.isUnit(path)
+      ? NodePaths.lastComponent(of: path)
+      : String(NodePaths.lastComponent(of: NodePaths.parent(of: path)).dropLast(2))
   }
 
   static func isCommand(_ key: String) -> Bool { commandKeys.contains(key) }

@@ -2,27 +2,38 @@ internal import BundleReading
 internal import Bundles
 internal import InstallerCalls
 
-extension Session {
-  func warnOfData(abandonedBy bundle: OpenBundle, after old: InstalledRelease?) throws(Refusal) {
-    guard old != nil, !bundle.isHead else { return }
-    let texts = try directoryTexts(of: bundle)
-    warnOfData(abandonedBy: bundle.manifest, after: old) { texts[$0] }
+/// Warns about directories with data that have a service in the old release and none in the next.
+struct AbandonedData {
+  let context: InstallerContext
+  let old: InstalledRelease?
+
+  private var tree: NodeTree { context.tree }
+
+  /// Logs a warning for each directory that a bundle would leave without a service. A manifest alone does not tell.
+  func warn(ifAbandonedBy incoming: IncomingBundle) throws(InstallerError) {
+    guard old != nil, !incoming.bundle.isHead else { return }
+    let texts = try incoming.readDirectoryDeclarations()
+    warn(ifAbandonedBy: incoming.bundle.manifest) { texts[$0] }
   }
 
-  /// Warns about each directory with data that has a service in the old release and none in the new one.
-  func warnOfData(abandonedBy new: BundleManifest, after old: InstalledRelease?, text: (String) -> [UInt8]?) {
+  /// Logs a warning for each directory that the target of a rollback leaves without a service.
+  func warn(ifAbandonedBy release: InstalledRelease) {
+    warn(ifAbandonedBy: release.manifest) { release.readFile(at: $0, in: tree) }
+  }
+
+  private func warn(ifAbandonedBy manifest: BundleManifest, readFile: (String) -> [UInt8]?) {
     guard let old else { return }
-    let former = DataDirectory.dataPaths(of: old.manifest) { old.text(of: $0, in: tree) }
-    guard !former.isEmpty else { return }
-    let staying = DataDirectory.paths(of: new, text: text)
-    for path in former where !staying.contains(path) {
-      let isStillWritten = new.files.contains { file in
-        file.path.hasPrefix(Places.units)
-          && UnitText.writablePaths(in: text(file.path) ?? []).contains { path.isPath(within: $0) }
+    let oldPaths = DataDirectory.dataPaths(of: old.manifest) { old.readFile(at: $0, in: tree) }
+    guard !oldPaths.isEmpty else { return }
+    let newPaths = DataDirectory.paths(of: manifest, text: readFile)
+    for path in oldPaths where !newPaths.contains(path) {
+      let isStillWritten = manifest.files.contains { file in
+        file.path.hasPrefix(NodePaths.unitDirectory)
+          && UnitText.writablePaths(in: readFile(file.path) ?? []).contains { path.isPath(within: $0) }
       }
       guard !isStillWritten, mayHaveFiles(in: path) else { continue }
-      console.warn(
-        Refusal(
+      context.console.reportWarning(
+        InstallerError(
           .layout, "this release leaves the data in \(path) without a service",
           help:
             "it stays on the disk, but no backup saves it; if its service was renamed or moved, bring it along"
@@ -30,13 +41,12 @@ extension Session {
     }
   }
 
-  /// A directory that cannot be read may have files. That must not stop a rollback.
+  /// Returns whether a directory has files or cannot be read. The latter must not stop a rollback.
   private func mayHaveFiles(in path: String) -> Bool {
-    do throws(NodeFailure) {
-      guard let place = try tree.dataPlace(String(path.dropFirst())) else { return false }
-      return try tree.hasFile(at: place)
-    } catch {
-      return true
+    let hasFiles = ignoringIOErrors { () throws(InstallerError) in
+      guard let directory = try tree.resolveDataDirectory(String(path.dropFirst())) else { return false }
+      return try tree.hasFile(at: directory)
     }
+    return hasFiles ?? true
   }
 }

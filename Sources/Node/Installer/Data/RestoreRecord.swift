@@ -18,12 +18,12 @@ struct RestoreRecord {
   /// By `Data.name`.
   private var states: [String: State] = [:]
 
-  init(_ tree: NodeTree) throws(NodeFailure) {
+  init(_ tree: NodeTree) throws(InstallerError) {
     self.tree = tree
-    guard try tree.find(Places.restores) != nil else { return }
-    for (name, word) in try tree.wordsByPath(in: Places.restores) ?? [:] {
+    guard try tree.find(NodePaths.restores) != nil else { return }
+    for (name, word) in try tree.readWordsByPath(in: NodePaths.restores) ?? [:] {
       guard let state = State(rawValue: word) else {
-        throw NodeFailure("understand", Places.restores, .notUnderstood)
+        throw InstallerError(failedTo: "understand", path: NodePaths.restores, errno: .notUnderstood)
       }
       states[name] = state
     }
@@ -42,20 +42,20 @@ struct RestoreRecord {
   }
 
   func unfinished(for release: InstalledRelease) -> [Data] {
-    unfinished(for: release.manifest) { release.text(of: $0, in: tree) }
+    unfinished(for: release.manifest) { release.readFile(at: $0, in: tree) }
   }
 
   /// The data of a release that the node does not have.
   ///
   /// - Parameter known: Names of the directories and units that have been in use on the node.
-  func lacking(for manifest: BundleManifest, known: [String], text: (String) -> [UInt8]?) throws(NodeFailure)
-    -> [Data]
-  {
+  func lacking(
+    for manifest: BundleManifest, known: [String], text: (String) -> [UInt8]?
+  ) throws(InstallerError) -> [Data] {
     var found: [Data] = unfinished(for: manifest, text: text)
     for data in manifest.host.restorable where states[data.name] != .restoring && !known.contains(data.name) {
       var isThere: Bool = states[data.name] == .present
       for path in data.directories where !isThere {
-        guard let place = try tree.dataPlace(path) else { continue }
+        guard let place = try tree.resolveDataDirectory(path) else { continue }
         isThere = states[data.name] == .restored ? true : try tree.hasFile(at: place)
       }
       if !isThere { found.append(data) }
@@ -63,40 +63,40 @@ struct RestoreRecord {
     return found
   }
 
-  mutating func set(_ data: [Data], to state: (Data) -> State?) throws(NodeFailure) {
+  mutating func set(_ data: [Data], to state: (Data) -> State?) throws(InstallerError) {
     guard data.contains(where: { states[$0.name] != state($0) }) else { return }
     for one in data { states[one.name] = state(one) }
     try write()
   }
 
   /// Before a switch, after which they may serve.
-  mutating func noteDatabases(of manifest: BundleManifest) throws(NodeFailure) {
+  mutating func noteDatabases(of manifest: BundleManifest) throws(InstallerError) {
     try set(manifest.host.restorable.filter { $0.unit != nil && states[$0.name] == nil }) { _ in .present }
   }
 
   /// The data stays when imagegen leaves, and so does what its files cannot tell.
-  mutating func leave() throws(NodeFailure) {
+  mutating func leave() throws(InstallerError) {
     guard !states.isEmpty else { return }
     states = states.filter { $0.value != .restored }
     try write()
   }
 
-  private func write() throws(NodeFailure) {
-    guard !states.isEmpty else { return try tree.remove(Places.restores) }
-    try tree.record(states.mapValues { $0.rawValue }, in: Places.restores)
+  private func write() throws(InstallerError) {
+    guard !states.isEmpty else { return try tree.remove(NodePaths.restores) }
+    try tree.writeRecord(states.mapValues { $0.rawValue }, in: NodePaths.restores)
   }
 }
 
 extension NodeTree {
   /// Where a data directory really is. That of a dynamic user may be there before its link is.
-  func dataPlace(_ path: String) throws(NodeFailure) -> String? {
+  func resolveDataDirectory(_ path: String) throws(InstallerError) -> String? {
     if let place = try resolved(path) { return place }
-    guard let hidden = Places.privateState(path) else { return nil }
+    guard let hidden = NodePaths.privateState(for: path) else { return nil }
     return try resolved(hidden)
   }
 
   /// Directories and links are no data: a release makes both by itself.
-  func hasFile(at place: String) throws(NodeFailure) -> Bool {
+  func hasFile(at place: String) throws(InstallerError) -> Bool {
     guard let kind = try status(place)?.kind else { return false }
     guard kind == .directory else { return kind == .file }
     for name in try list(place) where try hasFile(at: place + "/" + name) { return true }

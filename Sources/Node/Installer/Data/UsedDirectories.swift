@@ -6,21 +6,21 @@ struct UsedDirectories {
   let tree: NodeTree
 
   /// Records the directories of a release that is about to leave.
-  func record(_ manifest: BundleManifest) throws(NodeFailure) {
+  func record(_ manifest: BundleManifest) throws(InstallerError) {
     var inodes: [String: String] = [:]
     for path in manifest.host.restorable.flatMap({ $0.directories }) { inodes[path] = try inode(of: path) }
-    if !inodes.isEmpty { try tree.record(inodes, in: Places.usedDirectories) }
+    if !inodes.isEmpty { try tree.writeRecord(inodes, in: NodePaths.usedDirectories) }
   }
 
   /// Returns whether a release has used this directory, and not only another one at the same path.
-  func contains(_ path: String) throws(NodeFailure) -> Bool {
+  func contains(_ path: String) throws(InstallerError) -> Bool {
     if try DataDirectories(tree, active: nil).paths.contains(path) { return true }
-    guard let recorded = try tree.wordsByPath(in: Places.usedDirectories)?[path] else { return false }
+    guard let recorded = try tree.readWordsByPath(in: NodePaths.usedDirectories)?[path] else { return false }
     return try inode(of: path) == recorded
   }
 
-  private func inode(of path: String) throws(NodeFailure) -> String? {
-    guard let place = try tree.dataPlace(path) else { return nil }
+  private func inode(of path: String) throws(InstallerError) -> String? {
+    guard let place = try tree.resolveDataDirectory(path) else { return nil }
     return try tree.status(place).map { "\($0.inode)" }
   }
 }

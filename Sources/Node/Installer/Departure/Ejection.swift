@@ -1,14 +1,14 @@
-internal import BundleReading
 internal import Bundles
 internal import InstallerCalls
 
 /// Leaves the services of a release to their host, with plain files that need neither the installer nor the release.
 struct Ejection {
-  let session: Session
+  let activation: Activation
   let release: InstalledRelease
 
   private typealias Host = BundleManifest.HostChanges
-  private var tree: NodeTree { session.tree }
+  private var context: InstallerContext { activation.context }
+  private var tree: NodeTree { context.tree }
   private var manifest: BundleManifest { release.manifest }
 
   /// The units of the first boot, which run the installer.
@@ -16,14 +16,14 @@ struct Ejection {
 
   /// What only the installer or a rollout has a use for.
   private var dropped: Set<String> {
-    let units: [String] = steps.map { Places.units + $0 }
+    let units: [String] = steps.map { NodePaths.unitDirectory + $0 }
     let fixed: [String] =
       units + manifest.host.madeFiles.map { FileRecipe.path(of: $0) } + Host.upgradeHolds + [
         FirstBootPlan.path
       ]
     return release.paths.filter { path in
-      fixed.contains(path) || Places.parent(path) == Host.taskStamps
-        || release.enabled[path].map { units.contains(String($0.dropFirst())) } == true
+      fixed.contains(path) || NodePaths.parent(of: path) == Host.taskStamps
+        || release.enablingLinks[path].map { units.contains(String($0.dropFirst())) } == true
     }
   }
 
@@ -33,13 +33,14 @@ struct Ejection {
     let texts: [BundleManifest.File] = manifest.files.filter { $0.fileClass != .environment }
     var files: [String] = []
     for program in manifest.files where program.fileClass == .program {
-      let folder: String = Places.parent(program.path) + "/"
+      let folder: String = NodePaths.parent(of: program.path) + "/"
       guard texts.contains(where: { $0.path != program.path && $0.path.hasPrefix(folder) }) else { continue }
       files += manifest.namesReaders ? table.readers(of: program.path) : manifest.units.map { $0.name }
     }
     files += manifest.trees.flatMap { table.readers(of: $0.path) }
     files += manifest.units.map { $0.name }.filter { name in
-      ProbeAnswer.contains(release.text(of: Places.units + name, in: tree) ?? [], Self.activeFiles)
+      ProbeAnswer.contains(
+        release.readFile(at: NodePaths.unitDirectory + name, in: tree) ?? [], Self.activeFiles)
     }
     let daemons: [ReleaseUnit] = release.units.filter { $0.role == .daemon }
     let reached: [String] = table.effect(
@@ -47,7 +48,7 @@ struct Ejection {
     ).restarts
     return release.units.filter { unit in
       reached.contains(unit.name) && unit.role != .step
-        && (session.options.noStart || session.activation.manager.state(unit.name) != "inactive")
+        && (!context.options.managesUnits || context.serviceManager.state(of: unit.name) != "inactive")
     }.names
   }
 
@@ -61,38 +62,35 @@ struct Ejection {
   }
 
   /// Returns why a service does not run again. It has its plain files then, so the ejection ends all the same.
-  func run(_ departure: Departure) throws(Refusal) -> Activation.Failure? {
+  func run(_ departure: Departure) throws(InstallerError) -> InstallerError? {
     let dropped: Set<String> = dropped
-    try asRefusal { () throws(NodeFailure) in
-      try departure.write(to: tree)
-      let plain: PlainFiles = PlainFiles(tree: tree, release: release)
-      try HostsFile(tree: tree).follow(release)
-      for path in release.linkedFiles where !dropped.contains(path) {
-        let text: [UInt8]? = path.hasPrefix(Places.units) ? release.text(of: path, in: tree) : nil
-        try plain.make(path, with: text.map(independent))
-      }
+    try departure.write(to: tree)
+    let plain: PlainFiles = PlainFiles(tree: tree, release: release)
+    try HostsFile(tree: tree).follow(release)
+    for path in release.linkedFiles where !dropped.contains(path) {
+      let text: [UInt8]? =
+        path.hasPrefix(NodePaths.unitDirectory) ? release.readFile(at: path, in: tree) : nil
+      try plain.make(path, with: text.map(independent))
     }
-    var failure: Activation.Failure?
-    if !session.options.noStart {
+    var failure: InstallerError?
+    if context.options.managesUnits {
       // Units that were stopped by an interrupted run are still announced.
-      session.activation.announce(restarts: restarts)
-      do throws(Activation.Failure) { try session.activation.run(from: release, to: release) } catch {
+      context.unsettledUnits.add(restarts: restarts)
+      do throws(InstallerError) { try activation.switchUnits(from: release, to: release) } catch {
         failure = error
       }
-      if !steps.isEmpty { session.activation.manager.stopRemoved(steps, seconds: 0) }
+      if !steps.isEmpty { context.serviceManager.stopRemovedUnits(steps, extraSeconds: 0) }
     }
-    try asRefusal { () throws(NodeFailure) in
-      let links: [String: String] = release.links
-      for path in dropped.sorted() where try tree.hasFolders(above: path) {
-        if try tree.link(path) == links[path] { try tree.remove(path) }
-      }
+    let links: [String: String] = release.links
+    for path in dropped.sorted() where try tree.hasDirectories(above: path) {
+      if try tree.link(path) == links[path] { try tree.remove(path) }
     }
-    guard !session.options.noStart else { return nil }
-    for step in steps where session.activation.manager.state(step) == "failed" {
-      session.activation.manager.attempt(["reset-failed", step])
+    guard context.options.managesUnits else { return nil }
+    for step in steps where context.serviceManager.state(of: step) == "failed" {
+      context.serviceManager.attempt(["reset-failed", step])
     }
-    do throws(Activation.Failure) { try session.activation.manager.run(["daemon-reload"]) } catch {
-      throw Refusal(.manager, error.message)
+    do throws(InstallerError) { try context.serviceManager.run(["daemon-reload"]) } catch {
+      throw InstallerError(.manager, error.message)
     }
     return failure
   }

@@ -9,30 +9,34 @@ struct PlainFiles {
   /// Leaves a path alone that is not the release's link.
   ///
   /// - Parameter content: In place of the release's.
-  func make(_ path: String, with content: [UInt8]? = nil) throws(NodeFailure) {
-    guard try tree.hasFolders(above: path) else { return }
-    let isLinked: Bool = try tree.link(path) == Places.target(of: path)
+  func make(_ path: String, with content: [UInt8]? = nil) throws(InstallerError) {
+    guard try tree.hasDirectories(above: path) else { return }
+    let isLinked: Bool = try tree.link(path) == NodePaths.linkTarget(for: path)
     guard release.treeLinks.contains(path),
-      try tree.status(Places.stored(path, in: release.id))?.kind != .file
+      try tree.status(NodePaths.stored(path, in: release.id))?.kind != .file
     else {
       if isLinked { try copy(path, to: path, with: content) }
       return
     }
     // A directory cannot be renamed over a link, so a run that was cut off may have left neither.
-    let fresh: String = Places.hidden(path, "new")
+    let fresh: String = NodePaths.hiddenSibling(of: path, kind: "new")
     if isLinked {
       try tree.removeTree(fresh)
-      try tree.copyTree(Places.stored(path, in: release.id), to: fresh)
-      try tree.syncAll(Places.parent(path))
+      try tree.copyTree(NodePaths.stored(path, in: release.id), to: fresh)
+      try tree.syncAll(NodePaths.parent(of: path))
       try tree.remove(path)
     }
     if try tree.status(path) == nil, try tree.status(fresh) != nil { try tree.rename(fresh, to: path) }
   }
 
   /// Puts a file of the release at a path whose directory exists.
-  func copy(_ file: String, to path: String, with content: [UInt8]? = nil) throws(NodeFailure) {
-    let (stored, fresh): (String, String) = (Places.stored(file, in: release.id), Places.hidden(path, "new"))
-    guard let status = try tree.status(stored) else { throw NodeFailure("read", stored, .missing) }
+  func copy(_ file: String, to path: String, with content: [UInt8]? = nil) throws(InstallerError) {
+    let (stored, fresh): (String, String) = (
+      NodePaths.stored(file, in: release.id), NodePaths.hiddenSibling(of: path, kind: "new")
+    )
+    guard let status = try tree.status(stored) else {
+      throw InstallerError(failedTo: "read", path: stored, errno: .missing)
+    }
     let owner: (user: UInt32, group: UInt32) = (status.owner, status.group)
     if let content { return try tree.replace(path, with: content, mode: status.mode, owner: owner) }
     try tree.remove(fresh)

@@ -1,24 +1,23 @@
-internal import BundleReading
 internal import Bundles
 internal import InstallerCalls
 
 /// Takes a release off its host: its services stop, its files go, and the host's own return.
 struct Removal {
-  let session: Session
+  let activation: Activation
   let release: InstalledRelease
 
   private typealias Host = BundleManifest.HostChanges
-  private var tree: NodeTree { session.tree }
+  private var context: InstallerContext { activation.context }
+  private var tree: NodeTree { context.tree }
   private var manifest: BundleManifest { release.manifest }
-  private var activation: Activation { session.activation }
 
   private var units: [String] {
-    Set(manifest.units.flatMap { $0.startedNames } + release.otherUnits).sorted()
+    Set(release.managedUnits).sorted()
   }
   /// The host ran them before any release did.
-  private var returning: [String] { units.filter(activation.hostUnits.contains) }
+  private var returning: [String] { units.filter(context.hostUnits.load().contains) }
   private var stopping: [String] {
-    let own: [String] = activation.hostUnits
+    let own: [String] = context.hostUnits.load()
     return units.filter { !own.contains($0) && !manifest.host.masks.contains($0) }
   }
 
@@ -30,29 +29,29 @@ struct Removal {
   /// sshd does not start without it, and the operator has pinned it.
   private static func isHostKey(_ path: String) -> Bool { path.hasPrefix("etc/ssh/ssh_host_") }
 
-  func plan() throws(NodeFailure) -> DeparturePlan {
+  func plan() throws(InstallerError) -> DeparturePlan {
     var plan: DeparturePlan = DeparturePlan()
     let started: [String] = release.units.filter { $0.role != .step }.names + release.packageUnits
     (plan.stops, plan.restarts) = (stopping.filter(started.contains), returning)
     plan.containerHosts = release.containerHosts(among: plan.stops, in: tree)
-    plan.returning = try FormerFiles(tree, of: release, after: nil).returning().map { "/" + $0.path }
+    plan.returning = try ObsoleteFiles(tree, of: release, after: nil).returning().map { "/" + $0.path }
     if HostsFile.isBrought(by: manifest) {
       plan.returning = (plan.returning + ["/" + HostsFile.path]).sorted()
     }
-    plan.edits = try Attestation(tree: tree, release: release, digests: session.digests).editedFiles().map {
+    plan.edits = try Attestation(tree: tree, release: release, digests: context.digests).editedFiles().map {
       "/" + $0
     }
     for login in manifest.host.logins where try !OwnKeyFiles.admit(login, in: tree) {
       plan.logins.append("\(login.user): \(login.label)")
     }
-    let admins: [UInt8] = release.text(of: Host.sudoSettings, in: tree) ?? []
+    let admins: [UInt8] = release.readFile(at: Host.sudoSettings, in: tree) ?? []
     for line in admins.split(separator: 10) where line.first != 35 {
       plan.logins.append(String(decoding: line.prefix { $0 != 32 }, as: UTF8.self) + ": sudo")
     }
     if units.contains(BundleManifest.Unit.consolePassword) {
       plan.logins.append("root: the console password")
     }
-    let rules: [UInt8] = release.text(of: BundleManifest.Unit.firewallRules, in: tree) ?? []
+    let rules: [UInt8] = release.readFile(at: BundleManifest.Unit.firewallRules, in: tree) ?? []
     for line in rules.split(separator: 10) where line.first != 35 {
       let rule: String = String(decoding: ProbeAnswer.trimmed(line), as: UTF8.self)
       if rule.hasSuffix(" accept") || rule.hasSuffix(" drop"), !plan.firewall.contains(rule) {
@@ -61,7 +60,7 @@ struct Removal {
     }
     // The record also has the directories of services that an earlier release has dropped.
     let data: [String] =
-      try DataDirectory.all(of: release, in: tree).filter { $0.hasOwner }.map { $0.path }
+      try release.dataDirectories(in: tree).filter { $0.hasOwner }.map { $0.path }
       + DataDirectories(tree, active: release).paths
     for path in data where !path.hasPrefix("run/") && !plan.data.contains("/" + path) {
       guard let place = try tree.resolved(path), try tree.status(place)?.kind == .directory,
@@ -69,8 +68,9 @@ struct Removal {
       else { continue }
       plan.data.append("/" + path)
     }
-    plan.data += Set(try WrittenFiles(tree, of: release).paths.map { "/" + Places.parent($0) }).sorted()
-    for path in looseSecrets where !path.hasPrefix(Places.state + "/") {
+    plan.data += Set(try WrittenFiles(tree, of: release).paths.map { "/" + NodePaths.parent(of: $0) })
+      .sorted()
+    for path in looseSecrets where !path.hasPrefix(NodePaths.stateDirectory + "/") {
       if try tree.find(path) != nil { plan.secrets.append("/" + path) }
     }
     var settings: ReleasePlan = ReleasePlan()
@@ -80,111 +80,106 @@ struct Removal {
   }
 
   /// Returns why a unit of the host does not run again. The removal has to end all the same.
-  func run(_ departure: inout Departure) throws(Refusal) -> Activation.Failure? {
-    let isLive: Bool = !session.options.noStart
-    let former: FormerFiles = try asRefusal { () throws(NodeFailure) in
-      try FormerFiles(tree, of: release, after: nil)
+  func run(_ departure: inout Departure) throws(InstallerError) -> InstallerError? {
+    let isLive: Bool = context.options.managesUnits
+    let former: ObsoleteFiles = try ObsoleteFiles(tree, of: release, after: nil)
+    if try Departure.load(from: tree) == nil {
+      try UnlistedTrees(context: context).save(beside: nil)
+      for path in try Attestation(tree: tree, release: release, digests: context.digests).editedFiles() {
+        try PlainFiles(tree: tree, release: release).copy(path, to: try tree.prepareCopyPath(forEditAt: path))
+      }
+      let returning: [String] = try former.returning().map { $0.path }
+      departure.loginFiles = manifest.files.map { $0.path }.filter { path in
+        !returning.contains(path)
+          && ([Host.sshSettings, Host.sudoSettings].contains(path)
+            || "/" + NodePaths.parent(of: path) == Host.keyDirectory)
+      }
+      try departure.write(to: tree)
     }
-    try asRefusal { () throws(NodeFailure) in
-      if try Departure(tree) == nil {
-        try session.saveUnlistedTrees(beside: nil)
-        for path in try Attestation(tree: tree, release: release, digests: session.digests).editedFiles() {
-          try PlainFiles(tree: tree, release: release).copy(path, to: try tree.makeWayForEdit(of: path))
-        }
-        let returning: [String] = try former.returning().map { $0.path }
-        departure.loginFiles = manifest.files.map { $0.path }.filter { path in
-          !returning.contains(path)
-            && ([Host.sshSettings, Host.sudoSettings].contains(path)
-              || "/" + Places.parent(path) == Host.keyDirectory)
-        }
-        try departure.write(to: tree)
-      }
-      for path in departure.loginFiles + release.secrets.filter(Self.isHostKey) {
-        try PlainFiles(tree: tree, release: release).make(path)
-      }
+    for path in departure.loginFiles + release.secrets.filter(Self.isHostKey) {
+      try PlainFiles(tree: tree, release: release).make(path)
     }
     // While they still have their programs and files, to stop with.
     if isLive { try stop(release.units.filter { $0.keepsRunning }.names) }
-    try asRefusal { () throws(NodeFailure) in
-      if !departure.hasClearedMade {
-        let own: [String] = manifest.host.madeFiles + looseSecrets.filter { $0.hasPrefix(Places.state + "/") }
-        for path in own where try tree.find(path)?.kind == .file { try tree.remove(path) }
-        try tree.syncAll(".")
-        departure.hasClearedMade = true
-        try departure.write(to: tree)
-      }
-      try former.discard()
-      try HostsFile(tree: tree).follow(nil)
-      for path in manifest.host.madeFiles where try tree.hasFolders(above: path) {
-        try tree.remove(Places.hidden(path, "new"))
-      }
+    if !departure.hasRemovedRenderedFiles {
+      let own: [String] =
+        manifest.host.madeFiles + looseSecrets.filter { $0.hasPrefix(NodePaths.stateDirectory + "/") }
+      for path in own where try tree.find(path)?.kind == .file { try tree.remove(path) }
+      try tree.syncAll(".")
+      departure.hasRemovedRenderedFiles = true
+      try departure.write(to: tree)
     }
-    session.packages?.forget(allBut: [])
-    let retired: [String] = try asRefusal { () throws(NodeFailure) in try endRetirement() }
+    try former.discard()
+    try HostsFile(tree: tree).follow(nil)
+    for path in manifest.host.madeFiles where try tree.hasDirectories(above: path) {
+      try tree.remove(NodePaths.hiddenSibling(of: path, kind: "new"))
+    }
+    context.findPackageManager()?.forget(allBut: [])
+    let retired: [String] = try endRetirement()
     guard isLive else { return nil }
-    activation.announce(from: release, to: nil)
-    do throws(Activation.Failure) { try activation.goBack(from: release, to: nil, changed: nil) } catch {
-      throw Refusal(.manager, error.message)
+    context.unsettledUnits.recordSwitch(from: release, to: nil)
+    do throws(InstallerError) { try activation.removeUnits(of: release) } catch {
+      throw InstallerError(.manager, error.message)
     }
     // What is still enabled is a unit of the host that has returned with its file.
-    let enabled: [String] = try asRefusal { () throws(NodeFailure) in
-      var names: [String] = []
-      for path in release.enabled.keys where try tree.find(path) != nil { names.append(Places.name(path)) }
-      return names
+    var enabled: [String] = []
+    for path in release.enablingLinks.keys where try tree.find(path) != nil {
+      enabled.append(NodePaths.lastComponent(of: path))
     }
     let gone: [String] = stopping.filter { !enabled.contains($0) }
     try stop(gone)
-    try asRefusal { () throws(NodeFailure) in try removeUnusedData() }
-    for unit in gone where activation.manager.state(unit) == "failed" {
-      activation.manager.attempt(["reset-failed", unit])
+    try removeUnusedData()
+    for unit in gone where context.serviceManager.state(of: unit) == "failed" {
+      context.serviceManager.attempt(["reset-failed", unit])
     }
-    return returning.first { !retired.contains($0) && activation.manager.state($0) == "failed" }.map {
-      Activation.Failure(
-        code: .unhealthy,
-        message: "\($0) does not start with the host's own files; run `journalctl -u \($0)` to see why",
+    return returning.first { !retired.contains($0) && context.serviceManager.state(of: $0) == "failed" }.map {
+      InstallerError(
+        .unhealthy,
+        "\($0) does not start with the host's own files; run `journalctl -u \($0)` to see why",
         unit: $0)
     }
   }
 
   /// The data directories of imagegen's own that are empty, and systemd's links to those of dynamic users.
-  private func removeUnusedData() throws(NodeFailure) {
+  private func removeUnusedData() throws(InstallerError) {
     let shared: [String] = manifest.host.states.map { $0.path }
     for path in try DataDirectories(tree, active: release).paths.reversed() where !shared.contains(path) {
-      guard let place = try tree.resolved(path), place == path || place == Places.privateState(path) else {
+      guard let place = try tree.resolved(path), place == path || place == NodePaths.privateState(for: path)
+      else {
         continue
       }
       // A mount point stays.
-      let isGone: Bool? = lenient { () throws(NodeFailure) in try tree.removeEmptyFolder(place) }
+      let isGone: Bool? = ignoringIOErrors { () throws(InstallerError) in try tree.removeEmptyFolder(place) }
       if isGone == true, try tree.find(path)?.kind == .link { try tree.remove(path) }
     }
   }
 
   /// Stops those of the units that are not the host's, and demands that they are gone.
-  private func stop(_ names: [String]) throws(Refusal) {
-    let manager: ServiceManager = activation.manager
-    let isRunning = { (unit: String) -> Bool in !["inactive", "failed"].contains(manager.state(unit)) }
+  private func stop(_ names: [String]) throws(InstallerError) {
+    let manager: ServiceManager = context.serviceManager
+    let isRunning = { (unit: String) -> Bool in !["inactive", "failed"].contains(manager.state(of: unit)) }
     let running: [String] = stopping.filter { names.contains($0) && isRunning($0) }
     guard !running.isEmpty else { return }
-    manager.stopRemoved(running, seconds: release.units.stopSeconds)
+    manager.stopRemovedUnits(running, extraSeconds: release.units.stopSeconds)
     guard let unit = running.first(where: isRunning) else { return }
-    throw Refusal(
+    throw InstallerError(
       .manager, "\(unit) does not stop", help: "run `systemctl status \(unit)` on the node to see why")
   }
 
   /// Removes the conditions that keep a former member's units from starting. Those of the host's own units stay, and
   /// these are returned.
-  private func endRetirement() throws(NodeFailure) -> [String] {
-    let folder: String = Places.unitControl
+  private func endRetirement() throws(InstallerError) -> [String] {
+    let folder: String = NodePaths.unitControl
     var retired: [String] = []
     for unit in units where try tree.find("\(folder)/\(unit).d/imagegen-removed.conf") != nil {
-      guard !activation.hostUnits.contains(unit) else {
+      guard !context.hostUnits.load().contains(unit) else {
         retired.append(unit)
         continue
       }
       try tree.remove("\(folder)/\(unit).d/imagegen-removed.conf")
       if try tree.removeEmptyFolder("\(folder)/\(unit).d") { try tree.removeEmptyFolder(folder) }
     }
-    if retired.isEmpty { try tree.remove(Places.data + "/" + DeparturePlan.retirementMarker) }
+    if retired.isEmpty { try tree.remove(NodePaths.dataDirectory + "/" + DeparturePlan.retirementMarker) }
     return retired
   }
 }

@@ -1,4 +1,3 @@
-internal import BundleReading
 internal import Bundles
 internal import Digests
 internal import InstallerCalls
@@ -24,7 +23,7 @@ struct Confinement {
   /// the parser would refuse such profiles as libvirt's.
   static func text(for releases: [String]) -> String {
     let names: String = releases.joined(separator: ",")
-    let files: String = "/" + Places.release(releases.count > 1 ? "{\(names)}" : names) + "/files"
+    let files: String = "/" + NodePaths.release(releases.count > 1 ? "{\(names)}" : names) + "/files"
     return """
       # Written by imagegen-install: a rule for a path also holds for that path in these releases.
       alias / -> "\(files)/",
@@ -38,59 +37,55 @@ struct Confinement {
 
   /// Covers all releases on the node, so that no way back needs the parser. A node with apt gets the file also without
   /// AppArmor, as any package may bring that along.
-  func admitReleases() throws(Refusal) {
-    let (isWanted, releases): (Bool, [String]) = try asRefusal { () throws(NodeFailure) in
-      (
-        try tree.find(Self.profiles) != nil || NodePackages(tree, root: root) != nil,
-        try tree.list(Places.releases).filter { Switching.isRelease($0) && !$0.hasSuffix(".stage") }
-      )
+  func admitReleases() throws(InstallerError) {
+    let isWanted = try tree.find(Self.profiles) != nil || NodePackages(tree, root: root) != nil
+    let releases = try tree.list(NodePaths.releases).filter {
+      ReleaseTransaction.isRelease($0) && !$0.hasSuffix(".stage")
     }
     guard isWanted else { return }
     let (loaded, broken): ([String], [String]) = try survey()
     for file in broken {
-      console.say(
-        "WARN", "AppArmor cannot read \(file), so what that confines cannot read this release's files")
+      console.log(
+        .warning, "AppArmor cannot read \(file), so what that confines cannot read this release's files")
     }
-    let former: [UInt8]? = try asRefusal { () throws(NodeFailure) in
+    let former: [UInt8]? =
       try tree.find(Self.tunable) == nil ? nil : try tree.read(Self.tunable, limit: 1 << 20)
-    }
     try write(Array(Self.text(for: releases).utf8))
-    do throws(Refusal) {
+    do throws(InstallerError) {
       try load(loaded)
     } catch {
       // A profile that a boot cannot load would leave its program unconfined.
       try write(former)
       // Without a former file, no confined program relies on one.
       guard former == nil else { throw error }
-      console.say("WARN", "\(error.message); what it confines cannot read this release's files")
+      console.log(.warning, "\(error.message); what it confines cannot read this release's files")
     }
   }
 
   /// For when no release is left. The kernel keeps the twins until it loads the profiles again, and they lead nowhere.
-  func withdraw() throws(Refusal) { try write(nil) }
+  func withdraw() throws(InstallerError) { try write(nil) }
 
   /// Has the kernel take what a release has added to the profiles, as in /etc/apparmor.d/local.
-  func reload(isStrict: Bool) throws(Refusal) {
+  func reload(isStrict: Bool) throws(InstallerError) {
     let (loaded, broken): ([String], [String]) = try survey()
     try load(loaded + (isStrict ? broken : []))
   }
 
-  private func write(_ text: [UInt8]?) throws(Refusal) {
-    try asRefusal { () throws(NodeFailure) in
-      if let text {
-        try tree.makeFolders(Places.parent(Self.tunable))
-        return try tree.replace(Self.tunable, with: text, mode: 0o644, owner: (0, 0))
-      }
-      for path in [Self.tunable, Places.hidden(Self.tunable, "new")] where try tree.hasFolders(above: path) {
-        try tree.remove(path)
-      }
-      for folder in Places.parents(Self.tunable).dropFirst().reversed() {
-        if try tree.find(folder)?.kind == .directory { try tree.removeEmptyFolder(folder) }
-      }
+  private func write(_ text: [UInt8]?) throws(InstallerError) {
+    if let text {
+      try tree.makeDirectories(NodePaths.parent(of: Self.tunable))
+      return try tree.replace(Self.tunable, with: text, mode: 0o644, owner: (0, 0))
+    }
+    for path in [Self.tunable, NodePaths.hiddenSibling(of: Self.tunable, kind: "new")]
+    where try tree.hasDirectories(above: path) {
+      try tree.remove(path)
+    }
+    for folder in NodePaths.ancestors(of: Self.tunable).dropFirst().reversed() {
+      if try tree.find(folder)?.kind == .directory { try tree.removeEmptyFolder(folder) }
     }
   }
 
-  private func survey() throws(Refusal) -> (loaded: [String], broken: [String]) {
+  private func survey() throws(InstallerError) -> (loaded: [String], broken: [String]) {
     guard root == "/" else { return ([], []) }
     let lines: [String] = try run(["survey"])
     let files = { (kind: String) -> [String] in
@@ -99,40 +94,20 @@ struct Confinement {
     return (files("loaded "), files("broken "))
   }
 
-  private func load(_ files: [String]) throws(Refusal) {
+  private func load(_ files: [String]) throws(InstallerError) {
     if !files.isEmpty { _ = try run(["load"] + files) }
   }
 
-  private func run(_ words: [String]) throws(Refusal) -> [String] {
+  private func run(_ words: [String]) throws(InstallerError) -> [String] {
     let run: NodeRun = tree.calls.run(
       ["sh", "-c", Resource.apparmor, "apparmor"] + words, input: [], outputLimit: 1 << 18,
       milliseconds: 1_800_000)
     let lines: [String] = run.output.split(separator: 10).map { String(decoding: $0, as: UTF8.self) }
     guard run.status != 0 else { return lines }
     let cause: String = lines.isEmpty ? "status \(run.status)" : lines.suffix(2).joined(separator: "; ")
-    throw Refusal(
+    throw InstallerError(
       .missingFeature, "AppArmor cannot load its profiles: \(cause)",
       help: "correct that profile in /\(Self.profiles), or turn it off with `aa-disable`")
-  }
-}
-
-extension Session {
-  var confinement: Confinement { activation.confinement }
-}
-
-extension Activation {
-  var confinement: Confinement { Confinement(tree: tree, root: root, console: console) }
-
-  /// Before the services start. A profile that is broken does not bar the way back, as that may be what mends it.
-  func reloadConfinement(from old: InstalledRelease?, to new: InstalledRelease?, isWayBack: Bool)
-    throws(Failure)
-  {
-    let (former, files): ([String], [String]) = (old?.confinementFiles ?? [], new?.confinementFiles ?? [])
-    guard former != files || old === new && !files.isEmpty else { return }
-    do throws(Refusal) { try confinement.reload(isStrict: !isWayBack) } catch {
-      guard isWayBack else { throw Failure(code: .rolledBack, message: error.message) }
-      console.say("WARN", error.message)
-    }
   }
 }
 

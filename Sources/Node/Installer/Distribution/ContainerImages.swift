@@ -1,4 +1,3 @@
-internal import BundleReading
 internal import Bundles
 internal import InstallerCalls
 
@@ -9,7 +8,7 @@ struct ContainerImages {
   let console: Console
 
   /// The script of a container writes a file for each image that it brings, named by its id, with the options for its store.
-  private static let records: String = Places.data + "/images"
+  private static let records: String = NodePaths.dataDirectory + "/images"
   /// sweep RECORDS [SET]…. A unit that has become a program's did not clean up after its container.
   /// An image with a name of the host's besides ours only loses ours.
   private static let script: String = """
@@ -40,14 +39,14 @@ struct ContainerImages {
     """
 
   /// Before the switch, which would otherwise take that long, and could fail for it.
-  func unpack(_ release: InstalledRelease) throws(Refusal) {
+  func unpack(_ release: InstalledRelease) throws(InstallerError) {
     guard root == "/" else { return }
     for launcher in release.manifest.host.containers {
-      let script: String = "/" + Places.stored(launcher, in: release.id)
+      let script: String = "/" + NodePaths.stored(launcher, in: release.id)
       guard let cause = failure(of: ["exec bash \"$1\" unpack 2>&1", "unpack", script]) else { continue }
-      throw Refusal(
+      throw InstallerError(
         .storage, "Podman cannot unpack the image: \(cause)",
-        subject: "/" + Places.parent(launcher) + "/image",
+        subject: "/" + NodePaths.parent(of: launcher) + "/image",
         help: "make room in /var/lib/containers and /var/tmp, or make `podman info` work on the node")
     }
   }
@@ -56,14 +55,18 @@ struct ContainerImages {
   ///
   /// - Parameter isLeaving: Whether the releases go too.
   func sweep(isLeaving: Bool = false) {
-    guard root == "/", lenient({ () throws(NodeFailure) in try tree.find(Self.records) != nil }) == true
+    guard root == "/",
+      ignoringIOErrors({ () throws(InstallerError) in try tree.find(Self.records) != nil }) == true
     else { return }
-    guard let kept = lenient({ () throws(NodeFailure) in try Switching(tree).namedReleases() }) else {
+    guard
+      let kept = ignoringIOErrors({ () throws(InstallerError) in try ReleaseTransaction(tree).namedReleases()
+      })
+    else {
       return
     }
-    let sets: [String] = isLeaving ? [] : kept.sorted().map { "/" + Places.set($0) }
+    let sets: [String] = isLeaving ? [] : kept.sorted().map { "/" + NodePaths.set($0) }
     guard let cause = failure(of: [Self.script, "sweep", "/" + Self.records] + sets) else { return }
-    console.say("WARN", "an image that no release has stays in Podman's store: \(cause)")
+    console.log(.warning, "an image that no release has stays in Podman's store: \(cause)")
   }
 
   private func failure(of words: [String]) -> String? {
@@ -73,8 +76,4 @@ struct ContainerImages {
     return run.output.split(separator: 10).last.map { String(decoding: $0, as: UTF8.self) }
       ?? "status \(run.status)"
   }
-}
-
-extension Session {
-  var images: ContainerImages { ContainerImages(tree: tree, root: options.root, console: console) }
 }

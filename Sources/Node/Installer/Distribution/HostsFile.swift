@@ -13,12 +13,12 @@ struct HostsFile {
 
   static func isBrought(by manifest: BundleManifest) -> Bool { manifest.files.contains { $0.path == path } }
 
-  func isForeignLink() throws(NodeFailure) -> Bool {
-    try tree.link(Self.path).map { $0 != Places.target(of: Self.path) } ?? false
+  func isForeignLink() throws(InstallerError) -> Bool {
+    try tree.link(Self.path).map { $0 != NodePaths.linkTarget(for: Self.path) } ?? false
   }
 
   /// Writes the names of a release, or takes all out. It can be repeated.
-  func follow(_ release: InstalledRelease?) throws(NodeFailure) {
+  func follow(_ release: InstalledRelease?) throws(InstallerError) {
     guard let text = try change(for: release) else { return }
     let aside: String? = try setAside()
     guard !text.isEmpty else {
@@ -35,7 +35,7 @@ struct HostsFile {
   }
 
   /// What the file has to become for a release; `nil` if it stays as it is.
-  func change(for release: InstalledRelease?) throws(NodeFailure) -> [UInt8]? {
+  func change(for release: InstalledRelease?) throws(InstallerError) -> [UInt8]? {
     guard try !isForeignLink() else { return nil }
     let text: [UInt8] = try read()
     let next: [UInt8] = HostsText(text).text(with: try names(of: release))
@@ -44,40 +44,40 @@ struct HostsFile {
   }
 
   /// Whether each name leads where it would after another `follow`. The host's own lines may change freely.
-  func agrees(with release: InstalledRelease) throws(NodeFailure) -> Bool {
+  func agrees(with release: InstalledRelease) throws(InstallerError) -> Bool {
     guard Self.isBrought(by: release.manifest) else { return true }
-    if let target = try tree.link(Self.path) { return target == Places.target(of: Self.path) }
+    if let target = try tree.link(Self.path) { return target == NodePaths.linkTarget(for: Self.path) }
     guard let next = try change(for: release) else { return true }
     return HostsText.pairs(in: next) == HostsText.pairs(in: try read())
   }
 
   /// A line of the host that gives a new name of a release another address.
-  func contradiction(of names: [UInt8], after active: InstalledRelease?) throws(NodeFailure) -> String? {
+  func contradiction(of names: [UInt8], after active: InstalledRelease?) throws(InstallerError) -> String? {
     HostsText(try read()).contradictions(of: names, after: try self.names(of: active)).first
   }
 
-  private func names(of release: InstalledRelease?) throws(NodeFailure) -> [UInt8] {
+  private func names(of release: InstalledRelease?) throws(InstallerError) -> [UInt8] {
     guard let release, Self.isBrought(by: release.manifest) else { return [] }
-    return try tree.read(Places.stored(Self.path, in: release.id), limit: Self.limit) ?? []
+    return try tree.read(NodePaths.stored(Self.path, in: release.id), limit: Self.limit) ?? []
   }
 
-  private func read() throws(NodeFailure) -> [UInt8] {
+  private func read() throws(InstallerError) -> [UInt8] {
     guard let source = try source() else { return [] }
     return try tree.read(source, limit: Self.limit) ?? []
   }
 
   /// The plain file that has the host's lines.
-  private func source() throws(NodeFailure) -> String? {
+  private func source() throws(InstallerError) -> String? {
     guard let path = try tree.link(Self.path) == nil ? Self.path : setAside() else { return nil }
     return try tree.status(path)?.kind == .file ? path : nil
   }
 
   /// What was last set aside at this path.
-  private func setAside() throws(NodeFailure) -> String? {
-    var (last, next, number): (String?, String, Int) = (nil, Self.path + Switching.keptSuffix, 1)
+  private func setAside() throws(InstallerError) -> String? {
+    var (last, next, number): (String?, String, Int) = (nil, Self.path + ReleaseTransaction.keptSuffix, 1)
     while try tree.status(next) != nil {
       number += 1
-      (last, next) = (next, "\(Self.path)\(Switching.keptSuffix).\(number)")
+      (last, next) = (next, "\(Self.path)\(ReleaseTransaction.keptSuffix).\(number)")
     }
     return last
   }

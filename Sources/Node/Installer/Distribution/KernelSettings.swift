@@ -24,11 +24,12 @@ struct KernelSettings {
   // MARK: At a boot
 
   /// Where a release's settings have to be to come after every file of the host that has one of them.
-  func lastPath(for keys: [String]) throws(NodeFailure) -> String {
+  func lastPath(for keys: [String]) throws(InstallerError) -> String {
     let own: [String: Setting] = try bootSettings(withReleases: false)
     var name: String = "zz-" + Self.ending
     for key in keys {
-      guard let other = own[Self.path(of: key)].map({ Places.name($0.file) }), other > name else { continue }
+      guard let other = own[Self.path(of: key)].map({ NodePaths.lastComponent(of: $0.file) }), other > name
+      else { continue }
       name =
         String(decoding: other.utf8.map { $0 <= 32 || $0 > 126 ? 126 : $0 }, as: UTF8.self) + "-"
         + Self.ending
@@ -43,7 +44,7 @@ struct KernelSettings {
   }
 
   /// The last value of each setting, by its path.
-  private func bootSettings(withReleases: Bool) throws(NodeFailure) -> [String: Setting] {
+  private func bootSettings(withReleases: Bool) throws(InstallerError) -> [String: Setting] {
     var files: [String: String] = [:]
     for folder in Self.folders.reversed() {
       guard let place = try tree.resolved(folder), try tree.status(place)?.kind == .directory else {
@@ -51,7 +52,7 @@ struct KernelSettings {
       }
       for name in try tree.list(place) where name.hasSuffix(".conf") && !name.hasPrefix(".") {
         let path: String = place + "/" + name
-        if try withReleases ? true : tree.link(path) != Places.target(of: path) { files[name] = path }
+        if try withReleases ? true : tree.link(path) != NodePaths.linkTarget(for: path) { files[name] = path }
       }
     }
     var found: [String: Setting] = [:]
@@ -61,7 +62,7 @@ struct KernelSettings {
     return found
   }
 
-  private func settings(in file: String) throws(NodeFailure) -> [Setting] {
+  private func settings(in file: String) throws(InstallerError) -> [Setting] {
     guard let place = try tree.resolved(file), try tree.status(place)?.kind == .file else { return [] }
     return UnitText.assignments(try tree.read(place, limit: UnitText.limit) ?? []).map {
       Setting(
@@ -81,12 +82,13 @@ struct KernelSettings {
   /// `nil` for a setting that can only be written.
   private func value(of key: String) -> String? {
     let text: [UInt8]? =
-      lenient { () throws(NodeFailure) in try tree.read(Self.path(of: key), limit: 1 << 16) } ?? nil
+      ignoringIOErrors { () throws(InstallerError) in try tree.read(Self.path(of: key), limit: 1 << 16) }
+      ?? nil
     return text.map(Self.plain)
   }
 
   /// Notes the values that a release is about to replace.
-  func note(_ keys: [String]) throws(NodeFailure) {
+  func note(_ keys: [String]) throws(InstallerError) {
     var rows: [Setting] = try settings(in: Self.record)
     let count: Int = rows.count
     for key in keys where !rows.contains(where: { $0.key == key }) {
@@ -98,7 +100,7 @@ struct KernelSettings {
   /// Gives the host its values again for all but these keys, and says why the kernel refuses one.
   ///
   /// - Parameter former: The keys of the release before, which an earlier installer may have set without a note.
-  func restore(allBut keys: [String], former: [String]) throws(NodeFailure) -> String? {
+  func restore(allBut keys: [String], former: [String]) throws(InstallerError) -> String? {
     let noted: [Setting] = try settings(in: Self.record)
     let dropped: [String] = Set(noted.map { $0.key } + former).subtracting(keys).sorted()
     guard !dropped.isEmpty else { return nil }
@@ -120,7 +122,7 @@ struct KernelSettings {
   }
 
   /// What the next boot would set, or else what the kernel had.
-  private func hostSettings(of keys: [String]) throws(NodeFailure) -> [Setting] {
+  private func hostSettings(of keys: [String]) throws(InstallerError) -> [Setting] {
     let (own, noted): ([String: Setting], [Setting]) = (
       try bootSettings(withReleases: false), try settings(in: Self.record)
     )
@@ -131,7 +133,7 @@ struct KernelSettings {
     }
   }
 
-  private func keep(_ rows: [Setting]) throws(NodeFailure) {
+  private func keep(_ rows: [Setting]) throws(InstallerError) {
     guard !rows.isEmpty else { return try tree.remove(Self.record) }
     try tree.replace(Self.record, with: Array(Self.text(of: rows).utf8), mode: 0o644, owner: (0, 0))
   }
@@ -141,10 +143,10 @@ struct KernelSettings {
   // MARK: For people
 
   /// The settings of a release that are not in effect, now or after a boot.
-  func lost(of release: InstalledRelease) throws(NodeFailure) -> [InstallerStatus.LostSetting] {
+  func lost(of release: InstalledRelease) throws(InstallerError) -> [InstallerStatus.LostSetting] {
     guard !release.manifest.kernelSettings.isEmpty else { return [] }
     let boot: [String: Setting] = try bootSettings(withReleases: true)
-    return try settings(in: Places.stored(BundleManifest.HostChanges.kernelSettings, in: release.id))
+    return try settings(in: NodePaths.stored(BundleManifest.HostChanges.kernelSettings, in: release.id))
       .compactMap { own in
         if let last = boot[Self.path(of: own.key)], last.value != own.value {
           return .init(key: own.key, wanted: own.value, found: last.value, file: last.file)
@@ -160,7 +162,8 @@ struct KernelSettings {
       old.filter { !new.contains($0) }, new.filter { !old.contains($0) }
     )
     guard !dropped.isEmpty || !added.isEmpty else { return }
-    let own: [Setting] = lenient { () throws(NodeFailure) in try hostSettings(of: dropped + added) } ?? []
+    let own: [Setting] =
+      ignoringIOErrors { () throws(InstallerError) in try hostSettings(of: dropped + added) } ?? []
     plan.stayingSettings = dropped.filter { key in !own.contains { $0.key == key } }
     plan.returningSettings = own.filter { dropped.contains($0.key) }.map { "\($0.key) = \($0.value)" }
     plan.overriddenSettings = own.filter { added.contains($0.key) && $0.file.hasPrefix("/etc/") }.map {

@@ -1,4 +1,3 @@
-internal import BundleReading
 internal import Bundles
 internal import InstallerCalls
 
@@ -14,17 +13,17 @@ struct NodePackages {
   /// `nil` for a root that does not run, or has no apt.
   init?(_ tree: NodeTree, root: String) {
     guard root == "/",
-      (lenient { () throws(NodeFailure) in try tree.resolved("usr/bin/apt-get") } ?? nil) != nil
+      (ignoringIOErrors { () throws(InstallerError) in try tree.resolved("usr/bin/apt-get") } ?? nil) != nil
     else { return nil }
     self.tree = tree
   }
 
   /// Whether a run was cut off before it had disabled what its packages enable.
   var isUnsettled: Bool {
-    (lenient { () throws(NodeFailure) in try tree.status(Self.state + "/before") } ?? nil) != nil
+    (ignoringIOErrors { () throws(InstallerError) in try tree.status(Self.state + "/before") } ?? nil) != nil
   }
 
-  func missing(_ names: [String]) throws(Refusal) -> [String] { try answer("missing", names) }
+  func missing(_ names: [String]) throws(InstallerError) -> [String] { try answer("missing", names) }
 
   /// What apt would do to install packages, as far as its lists tell. They are read again before it does.
   struct Forecast {
@@ -45,9 +44,9 @@ struct NodePackages {
       dependencies: packages("Inst ").filter { !names.contains($0) }, removals: packages("Remv "))
   }
 
-  static func refusal(toRemove packages: [String], for names: [String]) -> Refusal {
+  static func refusal(toRemove packages: [String], for names: [String]) -> InstallerError {
     let list: String = packages.joined(separator: ", ")
-    return Refusal(
+    return InstallerError(
       rule: .package, "apt cannot install \(names.joined(separator: ", ")) without removing \(list)",
       help: "to allow that, add `replaces-packages: [\(list)]` beside `packages` in the profile")
   }
@@ -60,14 +59,14 @@ struct NodePackages {
   }
 
   /// The packages whose upgrade may restart the units of these files.
-  func restarters(of paths: [String]) throws(Refusal) -> [String] {
+  func restarters(of paths: [String]) throws(InstallerError) -> [String] {
     Set(try answer("restarters", paths.map { "/" + $0 })).filter(Self.isName).sorted()
   }
 
   /// The links with which these packages had enabled units, by path.
   func enabling(of names: [String]) -> [String: String] {
     var links: [String: String] = [:]
-    for words in tree.words(in: Self.enabledUnits) where words.count == 3 && names.contains(words[2]) {
+    for words in tree.readWords(in: Self.enabledUnits) where words.count == 3 && names.contains(words[2]) {
       links[words[0]] = words[1]
     }
     return links
@@ -76,7 +75,7 @@ struct NodePackages {
   /// A release's sources of apt, by the name of the file.
   typealias Sources = [(name: String, text: [UInt8])]
 
-  func install(_ names: [String], for manifest: BundleManifest, sources: Sources) throws(Refusal) {
+  func install(_ names: [String], for manifest: BundleManifest, sources: Sources) throws(InstallerError) {
     let paths: [String] =
       manifest.files.map { $0.path } + manifest.host.madeFiles + manifest.secrets.map { $0.path }
     try prepare(sources)
@@ -84,23 +83,23 @@ struct NodePackages {
     try write(paths.filter { !$0.hasPrefix("etc/") }.map { "/" + $0 }, to: "paths")
     let result: NodeRun = run(["in_unit", "install"] + names, seconds: 3600)
     guard result.status != 0 else { return }
-    let conflicts: [String] = tree.words(in: Self.work + "/conflicts").flatMap { $0 }
+    let conflicts: [String] = tree.readWords(in: Self.work + "/conflicts").flatMap { $0 }
     guard conflicts.isEmpty else { throw Self.refusal(toRemove: conflicts.sorted(), for: names) }
     throw failure(
       result, toDo: names.isEmpty ? "read the repositories" : "install " + names.joined(separator: ", "))
   }
 
   /// The units that a boot has started after an interrupted run, and that the last `install` could not stop.
-  var unstopped: [String] { tree.words(in: Self.work + "/unstopped").flatMap { $0 } }
+  var unstopped: [String] { tree.readWords(in: Self.work + "/unstopped").flatMap { $0 } }
 
   /// Refuses sources that apt could not read beside the host's own. A package's script may add one of those at any time.
-  func check(_ sources: Sources) throws(Refusal) {
+  func check(_ sources: Sources) throws(InstallerError) {
     guard !sources.isEmpty else { return }
     try prepare(sources, keepsLog: true)
     let result: NodeRun = run(["sources"], seconds: 120)
     guard result.status != 0 else { return }
     let file: String? = Self.lines(of: result).dropFirst().first
-    throw Refusal(
+    throw InstallerError(
       rule: .package,
       (file.map { "\($0) conflicts with a repository of the release" } ?? "apt cannot read its sources")
         + ": " + Self.cause(of: result),
@@ -108,12 +107,12 @@ struct NodePackages {
         ?? "correct the sources in /etc/apt on the node, or `repositories`")
   }
 
-  func upgrade() throws(Refusal) -> UpgradeResult {
+  func upgrade() throws(InstallerError) -> UpgradeResult {
     try prepare([])
     let run: NodeRun = run(["in_unit", "upgrade"], seconds: 3600)
     guard run.status == 0 else { throw failure(run, toDo: "upgrade") }
     var result: UpgradeResult = UpgradeResult()
-    for words in tree.words(in: Self.work + "/result") where words.count > 1 {
+    for words in tree.readWords(in: Self.work + "/result") where words.count > 1 {
       guard words[0] != "unread", words.count > 2 else {
         result.unread.append(words[1])
         continue
@@ -127,13 +126,14 @@ struct NodePackages {
 
   /// Keeps the packages of the active release from `apt-get autoremove`. Those that were automatic before become so again when
   /// it no longer names them.
-  func claim(for manifest: BundleManifest?) throws(Refusal) {
+  func claim(for manifest: BundleManifest?) throws(InstallerError) {
     let tools: [String] = (manifest?.commands ?? []).compactMap { BundleManifest.HostChanges.tools[$0] }
     let names: [String] = (manifest?.host.packages ?? []).filter(Self.isName) + tools
     guard !names.isEmpty || !records("claimed").isEmpty else { return }
     let result: NodeRun = run(["claim"] + names, seconds: 120)
     guard result.status != 0 else { return }
-    throw Refusal(rule: .package, "apt cannot mark the packages of the release: " + Self.cause(of: result))
+    throw InstallerError(
+      rule: .package, "apt cannot mark the packages of the release: " + Self.cause(of: result))
   }
 
   /// Marks as automatically installed what imagegen has installed, and none of these releases has.
@@ -151,46 +151,42 @@ struct NodePackages {
       }
   }
 
-  private func prepare(_ sources: Sources, keepsLog: Bool = false) throws(Refusal) {
+  private func prepare(_ sources: Sources, keepsLog: Bool = false) throws(InstallerError) {
     // A unit that an interrupted run has left behind still works in this directory.
-    while ServiceManager(calls: tree.calls, root: "/").state("imagegen-packages.service") == "activating" {
+    while ServiceManager(calls: tree.calls, root: "/").state(of: "imagegen-packages.service") == "activating"
+    {
       tree.calls.pause(milliseconds: 1000)
     }
-    try asRefusal { () throws(NodeFailure) in
-      try tree.removeTree(keepsLog ? Self.work + "/sources" : Self.work)
-      try tree.makeFolders(Self.work + "/sources")
-      try tree.writeVolatile(Resource.packages, to: Self.work + "/packages.sh")
-      for (name, text) in sources {
-        try tree.writeVolatile(String(decoding: text, as: UTF8.self), to: "\(Self.work)/sources/\(name)")
-      }
+    try tree.removeTree(keepsLog ? Self.work + "/sources" : Self.work)
+    try tree.makeDirectories(Self.work + "/sources")
+    try tree.writeVolatile(Resource.packages, to: Self.work + "/packages.sh")
+    for (name, text) in sources {
+      try tree.writeVolatile(String(decoding: text, as: UTF8.self), to: "\(Self.work)/sources/\(name)")
     }
   }
 
-  private func write(_ lines: [String], to name: String) throws(Refusal) {
-    try asRefusal { () throws(NodeFailure) in
-      _ = try tree.writeVolatile(lines.map { $0 + "\n" }.joined(), to: Self.work + "/" + name)
-    }
+  private func write(_ lines: [String], to name: String) throws(InstallerError) {
+    _ = try tree.writeVolatile(lines.map { $0 + "\n" }.joined(), to: Self.work + "/" + name)
   }
 
-  private func failure(_ result: NodeRun, toDo what: String) -> Refusal {
+  private func failure(_ result: NodeRun, toDo what: String) -> InstallerError {
     // On a full disk, apt blames signatures, and the shell reports an I/O error.
-    let shortage: Refusal?? = lenient { () throws(NodeFailure) in
-      try Reserve(tree: tree).shortage(of: 256, in: ["var/lib", "var/cache", "usr", "tmp"])
+    let shortage: InstallerError?? = ignoringIOErrors { () throws(InstallerError) in
+      try DiskReserve(tree: tree).shortage(of: 256, in: ["var/lib", "var/cache", "usr", "tmp"])
     }
-    if var refusal = shortage ?? nil {
-      refusal.message = "apt cannot \(what), and " + refusal.message
-      return refusal
+    if let error = shortage ?? nil {
+      return error.replacing(message: "apt cannot \(what), and " + error.message)
     }
-    return Refusal(
+    return InstallerError(
       rule: .package, "apt cannot \(what): \(Self.cause(of: result))",
       help: "correct the profile or the node (its /\(Self.work)/log has apt's output)")
   }
 
-  private func answer(_ verb: String, _ words: [String]) throws(Refusal) -> [String] {
+  private func answer(_ verb: String, _ words: [String]) throws(InstallerError) -> [String] {
     guard !words.isEmpty else { return [] }
     let result: NodeRun = run([verb] + words, seconds: 120)
     guard result.status != 0 else { return Self.lines(of: result) }
-    throw Refusal(
+    throw InstallerError(
       rule: .package, "dpkg cannot list the installed packages: " + Self.cause(of: result),
       help: "repair the node until `dpkg-query -W` works")
   }
@@ -209,5 +205,5 @@ struct NodePackages {
       milliseconds: seconds * 1000)
   }
 
-  private func records(_ name: String) -> [[String]] { tree.words(in: Self.state + "/" + name) }
+  private func records(_ name: String) -> [[String]] { tree.readWords(in: Self.state + "/" + name) }
 }

@@ -4,14 +4,14 @@ internal import InstallerCalls
 /// A key of the profile may also be in its user's own file, where an installation or a provider has put it.
 enum OwnKeyFiles {
   /// Makes comments of such lines. The release before still has the keys, so the way back needs nothing of this.
-  static func revoke(_ logins: [BundleManifest.Login], in tree: NodeTree) throws(NodeFailure) {
+  static func revoke(_ logins: [BundleManifest.Login], in tree: NodeTree) throws(InstallerError) {
     for login in logins {
       for path in try paths(of: login.user, in: tree) { try revoke(login.key, in: path, tree) }
     }
   }
 
   /// Whether a line has the key without options, which would restrict it.
-  static func admit(_ login: BundleManifest.Login, in tree: NodeTree) throws(NodeFailure) -> Bool {
+  static func admit(_ login: BundleManifest.Login, in tree: NodeTree) throws(InstallerError) -> Bool {
     for path in try paths(of: login.user, in: tree) {
       guard let place = try tree.resolved(path), try tree.status(place)?.kind == .file else { continue }
       for line in (try tree.read(place, limit: Accounts.fileLimit) ?? []).split(separator: 10) {
@@ -22,14 +22,14 @@ enum OwnKeyFiles {
     return false
   }
 
-  private static func paths(of user: String, in tree: NodeTree) throws(NodeFailure) -> [String] {
+  private static func paths(of user: String, in tree: NodeTree) throws(InstallerError) -> [String] {
     let accounts: Accounts = Accounts(
       passwd: try tree.read("etc/passwd", limit: Accounts.fileLimit) ?? [], group: [])
     guard let entry = accounts.home(of: user), let home = try tree.resolved(entry) else { return [] }
     return ["authorized_keys", "authorized_keys2"].map { "\(home)/.ssh/\($0)" }
   }
 
-  private static func revoke(_ key: String, in path: String, _ tree: NodeTree) throws(NodeFailure) {
+  private static func revoke(_ key: String, in path: String, _ tree: NodeTree) throws(InstallerError) {
     guard let place = try tree.resolved(path), let status = try tree.status(place), status.kind == .file,
       let text = try tree.read(place, limit: Accounts.fileLimit)
     else { return }
@@ -41,7 +41,7 @@ enum OwnKeyFiles {
     bytes.removeLast()
     guard bytes != text else { return }
     // The user could have a link lead to any file.
-    guard place == path else { throw NodeFailure("revoke a key in", path, .link) }
+    guard place == path else { throw InstallerError(failedTo: "revoke a key in", path: path, errno: .link) }
     try tree.replace(path, with: bytes, mode: status.mode & 0o777, owner: (status.owner, status.group))
   }
 }

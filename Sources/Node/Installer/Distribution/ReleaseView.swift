@@ -1,4 +1,3 @@
-internal import BundleReading
 internal import Bundles
 internal import InstallerCalls
 
@@ -14,110 +13,104 @@ struct ReleaseView {
 
   private var layers: String { kept.map { $0 + "/layers" } ?? "run/imagegen/view" }
 
-  func enter() throws(Refusal) {
+  func enter() throws(InstallerError) {
     let (former, links): ([String: String], [String: String]) = (active?.links ?? [:], staged.links)
     let (formerMade, made): ([String], [String]) = (
       active?.manifest.host.madeFiles ?? [], staged.manifest.host.madeFiles
     )
-    let added: [String] = links.keys.filter { former[$0] == nil && !$0.hasPrefix(Places.units) }.sorted()
-    let gone: [String] = (former.keys.filter { !$0.hasPrefix(Places.units) } + formerMade).filter {
+    let added: [String] = links.keys.filter { former[$0] == nil && !$0.hasPrefix(NodePaths.unitDirectory) }
+      .sorted()
+    let gone: [String] = (former.keys.filter { !$0.hasPrefix(NodePaths.unitDirectory) } + formerMade).filter {
       links[$0] == nil && !made.contains($0)
     }
     try requireOwnMounts()
     makeDirectories()
     let replaced: [(stored: String, bytes: [UInt8])] = try replacements()
-    let folders: Set<String> = Set((added + gone + made + [Places.current]).map { Places.parent($0) })
-      .union(replaced.isEmpty ? [] : [Places.release(staged.id)])
-    let outermost: [String] = folders.filter { !Places.parents($0).contains(where: folders.contains) }
-      .sorted()
-    try asRefusal { () throws(NodeFailure) in
-      for folder in outermost + [layers] { try tree.makeFolders(folder) }
+    let folders: Set<String> = Set(
+      (added + gone + made + [NodePaths.current]).map { NodePaths.parent(of: $0) }
+    )
+    .union(replaced.isEmpty ? [] : [NodePaths.release(staged.id)])
+    let outermost: [String] = folders.filter {
+      !NodePaths.ancestors(of: $0).contains(where: folders.contains)
     }
+    .sorted()
+    for folder in outermost + [layers] { try tree.makeDirectories(folder) }
     if kept == nil { try mount(["-t", "tmpfs", "-o", "mode=700", "none", "/" + layers]) }
     for (index, folder) in outermost.enumerated() { try cover(folder, with: "\(layers)/\(index)") }
-    try asRefusal { () throws(NodeFailure) in
-      for path in gone where try tree.hasFolders(above: path) { try tree.remove(path) }
-      for path in added + made.filter({ !formerMade.contains($0) }) + [Places.current] {
-        try tree.makeFolders(Places.parent(path))
-        try tree.removeTree(path)
-      }
-      for path in added { try tree.makeLink(links[path] ?? "", at: path) }
-      for (path, name) in try FormerFiles(tree, of: active, after: staged).returning()
-      where gone.contains(path) {
-        try tree.rename(name, to: path)
-      }
-      try tree.makeLink("sets/" + staged.id, at: Places.current)
-      if let active { try WrittenFileMove(tree, to: staged).show(from: active, isView: true) }
-      for (path, bytes) in replaced {
-        guard let status = try tree.status(path) else { throw NodeFailure("replace", path, .missing) }
-        try tree.replace(path, with: bytes, mode: status.mode, owner: (status.owner, status.group))
-      }
+    for path in gone where try tree.hasDirectories(above: path) { try tree.remove(path) }
+    for path in added + made.filter({ !formerMade.contains($0) }) + [NodePaths.current] {
+      try tree.makeDirectories(NodePaths.parent(of: path))
+      try tree.removeTree(path)
     }
-    try MadeFiles(tree: tree, release: staged).make(made)
+    for path in added { try tree.makeLink(links[path] ?? "", at: path) }
+    for (path, name) in try ObsoleteFiles(tree, of: active, after: staged).returning()
+    where gone.contains(path) {
+      try tree.rename(name, to: path)
+    }
+    try tree.makeLink("sets/" + staged.id, at: NodePaths.current)
+    if let active { try WrittenFileMove(tree, to: staged).show(from: active, isView: true) }
+    for (path, bytes) in replaced {
+      guard let status = try tree.status(path) else {
+        throw InstallerError(failedTo: "replace", path: path, errno: .missing)
+      }
+      try tree.replace(path, with: bytes, mode: status.mode, owner: (status.owner, status.group))
+    }
+    try RenderedFiles(tree: tree, release: staged).render(made)
     try showNames()
     // What a task wrote here would be lost without a word.
     for folder in outermost { try mount(["-o", "remount,bind,ro", "/" + folder]) }
     // A restore has to reach the disk.
-    let record: RestoreRecord = try asRefusal { () throws(NodeFailure) in try RestoreRecord(tree) }
+    let record: RestoreRecord = try RestoreRecord(tree)
     for path in record.unfinished(for: staged).flatMap({ $0.directories }) {
       guard let index = outermost.firstIndex(where: { (path + "/").hasPrefix($0 + "/") }) else { continue }
       let real: String = "\(layers)/\(index)/lower" + path.dropFirst(outermost[index].count)
-      if try asRefusal({ () throws(NodeFailure) in try tree.find(real) }) != nil {
+      if try tree.find(real) != nil {
         try mount(["--bind", "/" + real, "/" + path])
       }
     }
   }
 
-  private func replacements() throws(Refusal) -> [(stored: String, bytes: [UInt8])] {
+  private func replacements() throws(InstallerError) -> [(stored: String, bytes: [UInt8])] {
     guard let kept else { return [] }
-    return try asRefusal { () throws(NodeFailure) in
-      var found: [(stored: String, bytes: [UInt8])] = []
-      for file in staged.manifest.files where try tree.find("\(kept)/files/\(file.path)")?.kind == .file {
-        let bytes: [UInt8]? = try tree.read("\(kept)/files/\(file.path)", limit: BundleFormat.memberLimit)
-        found.append((Places.stored(file.path, in: staged.id), bytes ?? []))
-      }
-      return found
+    var found: [(stored: String, bytes: [UInt8])] = []
+    for file in staged.manifest.files where try tree.find("\(kept)/files/\(file.path)")?.kind == .file {
+      let bytes: [UInt8]? = try tree.read("\(kept)/files/\(file.path)", limit: BundleFormat.memberLimit)
+      found.append((NodePaths.stored(file.path, in: staged.id), bytes ?? []))
     }
+    return found
   }
 
-  private func showNames() throws(Refusal) {
+  private func showNames() throws(InstallerError) {
     let copy: String = layers + "/hosts"
-    let isOther: Bool = try asRefusal { () throws(NodeFailure) in
-      guard try tree.resolved(HostsFile.path) != nil, let text = try HostsFile(tree: tree).change(for: staged)
-      else {
-        return false
-      }
-      try tree.replace(copy, with: text, mode: 0o644, owner: (0, 0))
-      return true
-    }
-    if isOther { try mount(["--bind", "-o", "ro", "/" + copy, "/" + HostsFile.path]) }
+    guard try tree.resolved(HostsFile.path) != nil, let text = try HostsFile(tree: tree).change(for: staged)
+    else { return }
+    try tree.replace(copy, with: text, mode: 0o644, owner: (0, 0))
+    try mount(["--bind", "-o", "ro", "/" + copy, "/" + HostsFile.path])
   }
 
-  private func requireOwnMounts() throws(Refusal) {
-    let isShared: Bool = try asRefusal { () throws(NodeFailure) in
+  private func requireOwnMounts() throws(InstallerError) {
+    let isShared: Bool =
       try tree.link("proc/\(try tree.link("proc/self") ?? "1")/ns/mnt") == tree.link("proc/1/ns/mnt")
-    }
     guard isShared else { return }
-    throw Refusal(
+    throw InstallerError(
       .notPermitted, "a view needs a mount namespace of its own",
       help: "run it in a shell of `unshare --mount`")
   }
 
   /// With their owners, before the view makes any for root. The switch reports what fails here.
   private func makeDirectories() {
-    let files: [String] = staged.manifest.temporaryFiles.map { "/" + Places.stored($0, in: staged.id) }
+    let files: [String] = staged.manifest.temporaryFiles.map { "/" + NodePaths.stored($0, in: staged.id) }
     guard !files.isEmpty else { return }
     _ = tree.calls.run(
       ["systemd-tmpfiles", "--create"] + files, input: [], outputLimit: 0, milliseconds: 60_000)
   }
 
   /// The directory is bound first, as its name could not stand among the options with a comma in it.
-  private func cover(_ folder: String, with layer: String) throws(Refusal) {
-    try asRefusal { () throws(NodeFailure) in
-      for name in ["lower", "upper", "work"] { try tree.makeFolders(layer + "/" + name) }
-      try tree.makeLink("/" + folder, at: layer + "/folder")
-      guard let status = try tree.status(folder) else { return }
-      try tree.inFolder(layer + "/upper") { upper throws(NodeFailure) in
+  private func cover(_ folder: String, with layer: String) throws(InstallerError) {
+    for name in ["lower", "upper", "work"] { try tree.makeDirectories(layer + "/" + name) }
+    try tree.makeLink("/" + folder, at: layer + "/folder")
+    if let status = try tree.status(folder) {
+      try tree.inFolder(layer + "/upper") { upper throws(InstallerError) in
         _ = tree.calls.changeOwner(upper, status.owner, status.group)
         _ = tree.calls.changeMode(upper, status.mode)
       }
@@ -125,15 +118,15 @@ struct ReleaseView {
     try mount(["--bind", "/" + folder, "/\(layer)/lower"])
     let options: String = "lowerdir=/\(layer)/lower,upperdir=/\(layer)/upper,workdir=/\(layer)/work"
     // In a user namespace, the kernel cannot otherwise note that a directory has replaced a link.
-    let isNested: Bool = tree.words(in: "proc/1/uid_map").contains { $0.last != "\(UInt32.max)" }
+    let isNested: Bool = tree.readWords(in: "proc/1/uid_map").contains { $0.last != "\(UInt32.max)" }
     try mount(["-t", "overlay", "-o", options + (isNested ? ",userxattr" : ""), "none", "/" + folder])
   }
 
-  private func mount(_ words: [String]) throws(Refusal) {
+  private func mount(_ words: [String]) throws(InstallerError) {
     let status: Int32 = tree.calls.run(["mount"] + words, input: [], outputLimit: 0, milliseconds: 30_000)
       .status
     guard status != 0 else { return }
-    throw Refusal(
+    throw InstallerError(
       .missingFeature,
       "cannot show the staged release: mount \(words.joined(separator: " ")) exited with status \(status)",
       help: "use a kernel with overlayfs")

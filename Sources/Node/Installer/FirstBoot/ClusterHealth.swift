@@ -26,13 +26,13 @@ struct ClusterHealth {
         state = look()
         return state.isHealthy ? nil : summary(state)
       }
-    ) { run.console.say("INFO", "Waiting for the cluster", [.init("reason", .string($0))]) }
+    ) { run.console.log(.info, "Waiting for the cluster", fields: [.init("reason", .string($0))]) }
     let report = report(state)
-    run.console.say(
-      isHealthy ? "INFO" : "ERROR", isHealthy ? "Cluster healthy" : "Cluster not healthy: \(summary(state))",
-      [.init("report", report)])
-    run.console.result(
-      run.options.isJSON ? report.compact : Array((isHealthy ? "healthy" : "not healthy").utf8))
+    run.console.log(
+      isHealthy ? .info : .error, isHealthy ? "Cluster healthy" : "Cluster not healthy: \(summary(state))",
+      fields: [.init("report", report)])
+    run.console.printResult(
+      run.context.options.isJSON ? report.compact : Array((isHealthy ? "healthy" : "not healthy").utf8))
     write(metrics(state))
     post(report)
     return isHealthy
@@ -63,7 +63,7 @@ struct ClusterHealth {
 
   private func joined(_ name: String) -> String? {
     let markers = Markers(tree: run.tree, folder: plan.state)
-    do throws(NodeFailure) {
+    do throws(InstallerError) {
       if let time = try markers.time("\(name)-joined") { return time }
       return try markers.time("\(name)-initialized")
     } catch {
@@ -117,16 +117,12 @@ struct ClusterHealth {
 
   /// Beside the markers: a step writes nowhere else.
   private func write(_ text: String) {
-    let (path, fresh) = ("\(plan.state)/cluster-health.prom", "\(plan.state)/cluster-health.prom.new")
-    do throws(NodeFailure) {
-      try run.tree.makeFolders(plan.state)
-      try run.tree.remove(fresh)
-      try run.tree.create(fresh, mode: 0o644, isDurable: false) { file throws(NodeFailure) in
-        try run.tree.write(Array(text.utf8), to: file, fresh)
-      }
-      try run.tree.rename(fresh, to: path)
+    do throws(InstallerError) {
+      try run.tree.makeDirectories(plan.state)
+      try run.tree.writeAtomically(
+        Array(text.utf8), to: "\(plan.state)/cluster-health.prom", isDurable: false)
     } catch {
-      run.console.say("WARN", error.message)
+      run.console.log(.warning, error.message)
     }
   }
 
@@ -142,6 +138,6 @@ struct ClusterHealth {
       case .failure(let failure): reason = failure.kind
       }
     }
-    run.console.say("WARN", "cannot send the report: \(reason)")
+    run.console.log(.warning, "cannot send the report: \(reason)")
   }
 }

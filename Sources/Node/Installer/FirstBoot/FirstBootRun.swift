@@ -2,37 +2,6 @@ internal import Bundles
 internal import Encodings
 internal import InstallerCalls
 
-/// A verb of the first boot, and the exit statuses that units and scripts know it by.
-enum FirstBootVerb {
-  case detect, health, join, bootstrap, setup, clusterHealth
-
-  init?(_ name: String) {
-    switch name {
-    case "detect": self = .detect
-    case "health": self = .health
-    case "join": self = .join
-    case "bootstrap": self = .bootstrap
-    case "setup": self = .setup
-    case "cluster-health": self = .clusterHealth
-    default: return nil
-    }
-  }
-
-  /// The name of the operation in logs: forming a cluster and joining it are one, as a unit of them is.
-  var operation: String {
-    switch self {
-    case .detect: "detect"
-    case .health: "health-check"
-    case .join, .bootstrap: "cluster-join"
-    case .setup: "initial-setup"
-    case .clusterHealth: "cluster-health"
-    }
-  }
-
-  /// The exit status of a command line that cannot be, and of a configuration that does not hold.
-  var faulty: Int32 { self == .detect ? 2 : 3 }
-}
-
 /// How a step of the first boot ended.
 enum StepOutcome: Int32 {
   case done = 0
@@ -42,48 +11,48 @@ enum StepOutcome: Int32 {
   case already = 2
 }
 
-/// One run of a verb of the first boot.
+/// One run of a command of the first boot.
 struct FirstBootRun {
-  let tree: NodeTree
-  let options: InstallOptions
-  /// Of the unit's credentials (systemd.exec(5)), where it has any.
-  let credentials: String?
-  let console: Console
+  let context: InstallerContext
+  let options: FirstBootOptions
 
+  var tree: NodeTree { context.tree }
+  var console: Console { context.console }
   var calls: any InstallerCalls { tree.calls }
 
   /// Runs it; its exit status.
-  mutating func run(_ verb: FirstBootVerb) -> Int32 {
-    console.operation = verb.operation
-    let step = options.words.count > 1 ? options.words[1] : nil
+  func run(_ command: FirstBootCommand) -> Int32 {
+    console.operation = command.operation
+    let step = options.step
     if let step { console.service = step }
     do throws(ConfigurationFault) {
-      if case .detect = verb {
+      if case .detect = command {
         return try facts(nil).isBootstrap ? detected("bootstrap", 0) : detected("join", 1)
       }
       let plan = try plan()
       let facts = plan.clusterConfig == nil ? nil : try facts(plan)
-      if case .clusterHealth = verb {
+      if case .clusterHealth = command {
         return ClusterHealth(run: self, plan: plan, facts: facts).isWell() ? 0 : 1
       }
       guard let service = plan.services.first(where: { $0.name == step }) else {
         throw ConfigurationFault("first-boot.json has no step \(step ?? "")")
       }
       let work = FirstBootStep(run: self, plan: plan, facts: facts, service: service)
-      switch verb {
+      switch command {
       case .health: return work.health() ? 0 : 1
       case .join: return try work.join().rawValue
       case .bootstrap: return try work.bootstrap().rawValue
       default: return try work.setup().rawValue
       }
     } catch {
-      console.say("ERROR", error.message)
-      return verb.faulty
+      console.log(.error, error.message)
+      return command.misconfigurationStatus
     }
   }
 
   private func detected(_ mode: String, _ status: Int32) -> Int32 {
-    console.result(options.isJSON ? JSONValue.object(["mode": .string(mode)]).compact : Array(mode.utf8))
+    console.printResult(
+      context.options.isJSON ? JSONValue.object(["mode": .string(mode)]).compact : Array(mode.utf8))
     return status
   }
 
@@ -95,7 +64,7 @@ struct FirstBootRun {
 
   /// cluster-config.json: the unit's credential, or where the plan says.
   private func facts(_ known: FirstBootPlan?) throws(ConfigurationFault) -> ClusterFacts {
-    if let credentials {
+    if let credentials = options.credentialsDirectory {
       let file = calls.openNamed(credentials + "/cluster-config", isFolder: false)
       if file >= 0 {
         defer { _ = calls.close(file) }
@@ -111,7 +80,7 @@ struct FirstBootRun {
   }
 
   private func content(of file: Int32) throws(ConfigurationFault) -> [UInt8] {
-    do throws(NodeFailure) {
+    do throws(InstallerError) {
       var bytes: [UInt8] = []
       var buffer = [UInt8](repeating: 0, count: 1 << 14)
       while bytes.count <= FirstBootPlan.limit {
@@ -119,14 +88,14 @@ struct FirstBootRun {
         if count == 0 { return bytes }
         bytes += buffer.prefix(count)
       }
-      throw NodeFailure("read", "cluster-config", NodeErrno(27))
+      throw InstallerError(failedTo: "read", path: "cluster-config", errno: NodeErrno(27))
     } catch {
       throw ConfigurationFault("Configuration file not found: \(error.message)")
     }
   }
 
   private func read(_ path: String) throws(ConfigurationFault) -> [UInt8] {
-    do throws(NodeFailure) {
+    do throws(InstallerError) {
       if let place = try tree.resolved(path), let bytes = try tree.read(place, limit: FirstBootPlan.limit) {
         return bytes
       }
@@ -137,7 +106,7 @@ struct FirstBootRun {
   }
 
   /// A path of the node as another program finds it.
-  func hostPath(_ path: String) -> String { options.root == "/" ? path : options.root + path }
+  func hostPath(_ path: String) -> String { context.options.root == "/" ? path : context.options.root + path }
 
   // MARK: What all steps do
 
@@ -181,7 +150,8 @@ struct FirstBootRun {
   func client(trusting authority: String? = nil, showing identity: (certificate: String, key: String)? = nil)
     -> WebClient
   {
-    WebClient(calls: calls, authority: authority.map { hostPath($0) }, identity: identity, root: options.root)
+    WebClient(
+      calls: calls, authority: authority.map { hostPath($0) }, identity: identity, root: context.options.root)
   }
 }
 
@@ -190,32 +160,26 @@ struct Markers {
   let tree: NodeTree
   let folder: String
 
-  func isThere(_ name: String) throws(NodeFailure) -> Bool {
-    for parent in Places.parents(folder + "/x") where try tree.status(parent) == nil { return false }
+  func isThere(_ name: String) throws(InstallerError) -> Bool {
+    for parent in NodePaths.ancestors(of: folder + "/x") where try tree.status(parent) == nil { return false }
     return try tree.status("\(folder)/.\(name)") != nil
   }
 
-  func write(_ name: String) throws(NodeFailure) {
+  func write(_ name: String) throws(InstallerError) {
     try keep(
       Array((Timestamp(secondsSince1970: tree.calls.seconds()).withOffset + "\n").utf8), as: "." + name,
       mode: 0o644)
   }
 
   /// Writes a file so that a crash leaves it whole or leaves none.
-  func keep(_ bytes: [UInt8], as name: String, mode: UInt32) throws(NodeFailure) {
+  func keep(_ bytes: [UInt8], as name: String, mode: UInt32) throws(InstallerError) {
     // Other steps may be making them as well.
-    for made in try tree.makeFolders(folder) { try tree.sync(Places.parent(made)) }
-    let (path, fresh) = ("\(folder)/\(name)", "\(folder)/\(name).new")
-    try tree.remove(fresh)
-    try tree.create(fresh, mode: mode, isDurable: true) { file throws(NodeFailure) in
-      try tree.write(bytes, to: file, fresh)
-    }
-    try tree.rename(fresh, to: path)
-    try tree.sync(folder)
+    for made in try tree.makeDirectories(folder) { try tree.sync(NodePaths.parent(of: made)) }
+    try tree.writeAtomically(bytes, to: "\(folder)/\(name)", mode: mode, isDurable: true)
   }
 
   /// What a marker says; `nil` where there is none.
-  func time(_ name: String) throws(NodeFailure) -> String? {
+  func time(_ name: String) throws(InstallerError) -> String? {
     guard try isThere(name) else { return nil }
     let bytes = try tree.read("\(folder)/.\(name)", limit: 256) ?? []
     return String(decoding: bytes.filter { $0 > 32 }, as: UTF8.self)

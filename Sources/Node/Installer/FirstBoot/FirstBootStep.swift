@@ -19,11 +19,11 @@ struct FirstBootStep {
 
   /// Waits until the service can do its work; with `--live` until it lives, which a node alone does as well.
   func health() -> Bool {
-    let probe = run.options.isLive ? service.live ?? service.ready : service.ready ?? service.live
+    let probe = run.options.checksLivenessOnly ? service.live ?? service.ready : service.ready ?? service.live
     let request = service.join?.request ?? service.setup?.request
     let patience = run.options.timeout.map { $0 * 1000 } ?? request?.patience
     guard waitFor(probe, patience ?? plan.patience) else { return false }
-    console.say("INFO", "Service healthy")
+    console.log(.info, "Service healthy")
     return true
   }
 
@@ -33,9 +33,9 @@ struct FirstBootStep {
       var more = [JSONValue.Member("reason", .string(reason))]
       let missing = probe.quorum.map { absent($0) } ?? []
       if !missing.isEmpty { more.append(.init("waiting_for", .strings(missing))) }
-      console.say("INFO", missing.isEmpty ? "Waiting for health" : "Waiting for a quorum", more)
+      console.log(.info, missing.isEmpty ? "Waiting for health" : "Waiting for a quorum", fields: more)
     }
-    if !isHealthy { console.say("ERROR", "Health check timeout") }
+    if !isHealthy { console.log(.error, "Health check timeout") }
     return isHealthy
   }
 
@@ -66,7 +66,7 @@ struct FirstBootStep {
     var discovered = leadersInDNS()
     var leaders = try leaders(discovered: discovered)
     let problems = Preflight(run: run, plan: plan, facts: facts).problems(leaders: leaders)
-    for problem in problems { console.say("ERROR", "Preflight failed: \(problem)") }
+    for problem in problems { console.log(.error, "Preflight failed: \(problem)") }
     guard problems.isEmpty else { return .gaveUp }
     guard waitFor(probe(at: join.moment), join.request.patience) else { return .gaveUp }
     let sent = send(join.request, what: "Join request") { attempt in
@@ -80,11 +80,11 @@ struct FirstBootStep {
     switch sent {
     case .accepted: return mark("joined", "Successfully joined cluster")
     case .already(let status):
-      console.say("WARN", "Node already member of cluster (HTTP \(status))")
+      console.log(.warning, "Node already member of cluster (HTTP \(status))")
       let outcome = mark("joined", nil)
       return outcome == .done ? .already : outcome
     case .refused:
-      console.say("ERROR", "Failed to join cluster after \(join.request.retry.attempts) attempts")
+      console.log(.error, "Failed to join cluster after \(join.request.retry.attempts) attempts")
       return .gaveUp
     }
   }
@@ -109,9 +109,9 @@ struct FirstBootStep {
   }
 
   private func alreadyMember() throws(ConfigurationFault) -> StepOutcome? {
-    do throws(NodeFailure) {
+    do throws(InstallerError) {
       for marker in ["joined", "initialized"] where try markers.isThere("\(service.name)-\(marker)") {
-        console.say("WARN", "Node already member of cluster (marker .\(service.name)-\(marker))")
+        console.log(.warning, "Node already member of cluster (marker .\(service.name)-\(marker))")
         return .already
       }
       return nil
@@ -128,13 +128,13 @@ struct FirstBootStep {
       (service.join?.leader).map { built in configured.map { !ClusterFacts.isSame($0, built) } ?? false }
       ?? false
     if let built = service.join?.leader, let configured, isChanged, run.options.leaderRecords == nil {
-      console.say(
-        "WARN", "asking \(configured), the leader in cluster-config.json; first-boot.json has \(built)")
+      console.log(
+        .warning, "asking \(configured), the leader in cluster-config.json; first-boot.json has \(built)")
     }
     let preferred: [String] =
       isChanged && run.options.leaderRecords == nil ? [configured].compactMap { $0 } : []
     if let leaderRecords, discovered.isEmpty {
-      console.say("WARN", "no SRV records for \(leaderRecords); asking the configured leader instead")
+      console.log(.warning, "no SRV records for \(leaderRecords); asking the configured leader instead")
     }
     let leaders = preferred + discovered
     if !leaders.isEmpty { return leaders }
@@ -157,9 +157,9 @@ struct FirstBootStep {
   /// Asks the service on this node to make its first accounts and tokens, once.
   func setup() throws(ConfigurationFault) -> StepOutcome {
     guard let setup = service.setup else { throw ConfigurationFault("\(service.name) has no initial setup") }
-    do throws(NodeFailure) {
+    do throws(InstallerError) {
       if try markers.isThere("\(service.name)-initialized") {
-        console.say("INFO", "Initial setup was done before")
+        console.log(.info, "Initial setup was done before")
         return .done
       }
     } catch {
@@ -170,7 +170,7 @@ struct FirstBootStep {
     case .accepted(let answer): return mark("initialized", "Initial setup complete", answer: answer)
     case .already(let status): return mark("initialized", "Initial setup was done before (HTTP \(status))")
     case .refused:
-      console.say("ERROR", "Initial setup failed after \(setup.request.retry.attempts) attempts")
+      console.log(.error, "Initial setup failed after \(setup.request.retry.attempts) attempts")
       return .gaveUp
     }
   }
@@ -214,9 +214,9 @@ struct FirstBootStep {
         words = WebClient.words(body)
       case .failure(let failure): reason = failure.kind
       }
-      console.say(
-        "ERROR", "\(what) failed: \(reason)",
-        [
+      console.log(
+        .error, "\(what) failed: \(reason)",
+        fields: [
           .init("attempt", .integer(attempt)), .init("attempts", .integer(request.retry.attempts)),
           .init("url", .string(url)),
         ] + (words.map { [JSONValue.Member("response", .string($0))] } ?? []))
@@ -240,14 +240,14 @@ struct FirstBootStep {
 
   /// - Parameter answer: Of a setup. The service sends its first tokens only once, so they are kept, for root alone.
   private func mark(_ marker: String, _ message: String?, answer: [UInt8] = []) -> StepOutcome {
-    do throws(NodeFailure) {
+    do throws(InstallerError) {
       if !answer.isEmpty { try markers.keep(answer, as: "\(service.name)-admin.json", mode: 0o600) }
       try markers.write("\(service.name)-\(marker)")
     } catch {
-      console.say("ERROR", error.message)
+      console.log(.error, error.message)
       return .gaveUp
     }
-    if let message { console.say("INFO", message) }
+    if let message { console.log(.info, message) }
     return .done
   }
 }

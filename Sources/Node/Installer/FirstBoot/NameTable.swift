@@ -50,8 +50,9 @@ struct NameTable {
   }
 
   private func lines(_ path: String) -> [[String]] {
-    let bytes = lenient { () throws(NodeFailure) in
-      try tree.resolved(path).map { place throws(NodeFailure) in try tree.read(place, limit: 4 << 20) ?? [] }
+    let bytes = ignoringIOErrors { () throws(InstallerError) in
+      try tree.resolved(path).map { place throws(InstallerError) in try tree.read(place, limit: 4 << 20) ?? []
+      }
     }
     return Self.lines((bytes ?? nil) ?? [])
   }

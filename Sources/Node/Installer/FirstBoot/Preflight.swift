@@ -55,12 +55,12 @@ struct Preflight {
     if let left = memory(), left < Self.leastMemory {
       problems.append("only \(left) bytes of memory are free")
     }
-    do throws(NodeFailure) {
+    do throws(InstallerError) {
       let folder = try run.tree.status(plan.state) == nil ? "var" : plan.state
-      let space = try run.tree.inFolder(folder) { folder throws(NodeFailure) in
+      let space = try run.tree.inFolder(folder) { folder throws(InstallerError) in
         switch run.calls.space(folder) {
         case .success(let space): return space
-        case .failure(let reason): throw NodeFailure("measure", plan.state, reason)
+        case .failure(let reason): throw InstallerError(failedTo: "measure", path: plan.state, errno: reason)
         }
       }
       if space.isReadOnly { problems.append("/\(plan.state) is read-only") }
@@ -74,7 +74,7 @@ struct Preflight {
   }
 
   private func file(_ path: String) -> ([UInt8], UInt32)? {
-    do throws(NodeFailure) {
+    do throws(InstallerError) {
       guard let place = try run.tree.resolved(String(path.dropFirst())),
         let status = try run.tree.status(place),
         let bytes = try run.tree.read(place, limit: 1 << 16)
@@ -89,7 +89,7 @@ struct Preflight {
   /// unit's sandbox hides /proc/meminfo.
   private func memory() -> Int? {
     var left: Int?
-    do throws(NodeFailure) {
+    do throws(InstallerError) {
       for number in 0..<64 {
         guard let text = try run.tree.read("sys/devices/system/node/node\(number)/meminfo", limit: 1 << 16)
         else {

@@ -67,8 +67,10 @@ struct Voters {
 
   /// The groups of the active release whose voters it names, this node among them.
   private static func installed(_ tree: NodeTree) -> [FirstBootPlan.Group] {
-    do throws(NodeFailure) {
-      guard let manifest = try InstalledRelease.at(tree, Places.current)?.manifest else { return [] }
+    do throws(InstallerError) {
+      guard let manifest = try InstalledRelease.load(at: NodePaths.current, in: tree)?.manifest else {
+        return []
+      }
       return manifest.quorums.compactMap { group in
         let ports = manifest.ports.filter { $0.unit == group.unit && $0.transport == "tcp" }
         var voters: [String: [String]] = [:]

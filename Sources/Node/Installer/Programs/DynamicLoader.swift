@@ -1,4 +1,4 @@
-internal import BundleReading
+internal import InstallerCalls
 
 /// Works out what ld.so(8) would load for a program. It runs nothing, whereas ldd(1) may run the program.
 struct DynamicLoader {
@@ -24,7 +24,7 @@ struct DynamicLoader {
       self.file = file
       self.location = location
       self.requester = requester
-      origin = Places.parent(path)
+      origin = NodePaths.parent(of: path)
       names = file?.soname.map { [$0] } ?? []
     }
   }
@@ -50,9 +50,9 @@ struct DynamicLoader {
   private let reader: ProgramReader
   private var builtInDirectories: [String]
 
-  init(loading program: Object, in unit: UnitSettings, system: SystemLibraries, reader: ProgramReader)
-    throws(Refusal)
-  {
+  init(
+    loading program: Object, in unit: UnitSettings, system: SystemLibraries, reader: ProgramReader
+  ) throws(InstallerError) {
     objects = [program]
     self.unit = unit
     self.system = system
@@ -60,7 +60,7 @@ struct DynamicLoader {
     builtInDirectories = system.builtInDirectories
     if let interpreter = program.file?.interpreter {
       // A loader that is not Debian's, such as that of Nix or musl, has its C library beside it.
-      builtInDirectories.insert("/" + Places.parent(try reader.files.locate(interpreter).path), at: 0)
+      builtInDirectories.insert("/" + NodePaths.parent(of: try reader.files.locate(interpreter).path), at: 0)
     }
     var index = 0
     while index < objects.count {
@@ -88,7 +88,7 @@ struct DynamicLoader {
     return path.hasPrefix("/") ? path : unit.workingDirectory + "/" + path
   }
 
-  private mutating func load(_ name: String, for requester: Object) throws(Refusal) {
+  private mutating func load(_ name: String, for requester: Object) throws(InstallerError) {
     var library = objects.first { $0.names.contains(name) }
     if library == nil { library = try search(for: name, requester: requester) }
     // The loader only warns about a library that has no versions at all.
@@ -99,7 +99,7 @@ struct DynamicLoader {
     }
   }
 
-  private mutating func search(for name: String, requester: Object) throws(Refusal) -> Object? {
+  private mutating func search(for name: String, requester: Object) throws(InstallerError) -> Object? {
     for path in candidates(for: name, requester: requester) {
       let location = try reader.files.locate(path)
       guard location.entry != nil else { continue }
@@ -125,7 +125,7 @@ struct DynamicLoader {
 
   private func candidates(for name: String, requester: Object) -> [String] {
     if name.utf8.contains(UInt8(ascii: "/")) { return [expand(name, for: requester)] }
-    if let interpreter = objects[0].file?.interpreter, Places.name(interpreter) == name {
+    if let interpreter = objects[0].file?.interpreter, NodePaths.lastComponent(of: interpreter) == name {
       return [interpreter]
     }
     let ownPaths = searchDirectories(of: requester).flatMap { directory in

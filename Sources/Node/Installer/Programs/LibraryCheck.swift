@@ -1,4 +1,3 @@
-internal import BundleReading
 internal import Bundles
 internal import InstallerCalls
 
@@ -12,7 +11,7 @@ struct LibraryCheck {
       case warns
     }
 
-    let refusal: Refusal
+    let error: InstallerError
     let strictness: Strictness
   }
 
@@ -23,31 +22,31 @@ struct LibraryCheck {
   /// Whether another program starts this one, and may give it a search path.
   let hasLauncher: Bool
 
-  func findings() throws(Refusal) -> [Finding] {
+  func findings() throws(InstallerError) -> [Finding] {
     var findings: [Finding] = []
     for object in loader.objects { findings += try unsafePaths(of: object) }
     for failure in loader.failures { findings.append(try finding(for: failure)) }
     return findings
   }
 
-  private func unsafePaths(of object: DynamicLoader.Object) throws(Refusal) -> [Finding] {
+  private func unsafePaths(of object: DynamicLoader.Object) throws(InstallerError) -> [Finding] {
     let isProgram = object.requester == nil
     var findings: [Finding] = []
     for entry in object.searchPath + (isProgram ? unit.libraryPath : []) {
       let path = loader.expand(entry, for: object)
       guard let risk = try trust.risk(ofSearchEntry: entry, expandedTo: path) else { continue }
       let subject = isProgram ? "it" : displayed(object.location.path)
-      let refusal = Refusal(
+      let error = InstallerError(
         rule: .librarySearch, "\(subject) loads libraries from \(entry.isEmpty ? path : entry), and \(risk)",
         help: "ship the libraries with the program and use $ORIGIN, or let only root write to that directory")
       let isCertain = isProgram && object.searchPath.contains(entry) && Self.wasAlwaysRefused(entry)
-      findings.append(Finding(refusal: refusal, strictness: isCertain ? .refuses : .refusesIfStrict))
+      findings.append(Finding(error: error, strictness: isCertain ? .refuses : .refusesIfStrict))
     }
     if !isProgram, let risk = try trust.risk(at: "/" + object.location.path) {
-      let refusal = Refusal(
+      let error = InstallerError(
         rule: .librarySearch, "it loads \(displayed(object.location.path)), and \(risk)",
         help: "ship that library with the program, or let only root write to it")
-      findings.append(Finding(refusal: refusal, strictness: .refusesIfStrict))
+      findings.append(Finding(error: error, strictness: .refusesIfStrict))
     }
     return findings
   }
@@ -58,39 +57,40 @@ struct LibraryCheck {
       || entry.components(separatedBy: "/").contains("..")
   }
 
-  private func finding(for failure: DynamicLoader.Failure) throws(Refusal) -> Finding {
+  private func finding(for failure: DynamicLoader.Failure) throws(InstallerError) -> Finding {
     let name = failure.library
     let isDirect = failure.requester.requester == nil
     let library =
       "library " + name + (isDirect ? "" : ", which \(displayed(failure.requester.location.path)) needs,")
     let isShipped = try trust.files.shipsFile(named: name)
     var strictness: Finding.Strictness = isDirect ? .refuses : .refusesIfStrict
-    var refusal = Refusal(
+    var error = InstallerError(
       rule: .library, "\(library) is missing",
       help: "install the package that contains it, or ship it with the program")
     switch failure.cause {
     case .missingVersion(let version):
-      refusal = Refusal(
+      error = InstallerError(
         rule: .symbols, "\(library) has no symbol version \(version)",
         help: "build the program on a system no newer than this one")
     case .notALibrary(let path):
-      refusal.message = "\(library) would be \(displayed(path)), which is damaged or not a library"
-      refusal.help = "replace or remove that file"
+      error = error.replacing(
+        message: "\(library) would be \(displayed(path)), which is damaged or not a library",
+        help: "replace or remove that file")
       strictness = .refusesIfStrict
     case .missing:
-      if let directory = try asRefusal({ () throws(NodeFailure) in try system.installationDirectory(of: name)
-      }) {
-        refusal.message = "\(library) is in \(directory), but the dynamic loader does not take it from there"
-        refusal.help = "run `ldconfig` on the node, or set LD_LIBRARY_PATH in the service's `environment`"
+      if let directory = try system.installationDirectory(of: name) {
+        error = error.replacing(
+          message: "\(library) is in \(directory), but the dynamic loader does not take it from there",
+          help: "run `ldconfig` on the node, or set LD_LIBRARY_PATH in the service's `environment`")
         strictness = .refusesIfStrict
       } else if isShipped {
-        refusal.message =
-          "\(library) is in the bundle, but outside the search path or for another architecture"
-        refusal.help = "set LD_LIBRARY_PATH to its directory in the service's `environment`"
+        error = error.replacing(
+          message: "\(library) is in the bundle, but outside the search path or for another architecture",
+          help: "set LD_LIBRARY_PATH to its directory in the service's `environment`")
       }
     }
     let mayHaveOtherPath = hasLauncher || unit.hasUnknownVariables
-    return Finding(refusal: refusal, strictness: mayHaveOtherPath && isShipped ? .warns : strictness)
+    return Finding(error: error, strictness: mayHaveOtherPath && isShipped ? .warns : strictness)
   }
 
   private func displayed(_ path: String) -> String { "/" + (trust.files.profilePath(of: path) ?? path) }

@@ -1,4 +1,3 @@
-internal import BundleReading
 internal import InstallerCalls
 
 /// Decides whether anyone but root and a service's own user can put code at a path.
@@ -15,7 +14,7 @@ struct PathTrust {
     guard path.hasPrefix("/") else { return false }
     var directory = ""
     for name in path.components(separatedBy: "/") where !name.isEmpty && name != "." {
-      directory = name == ".." ? Places.parents(directory).last ?? "" : directory + "/" + name
+      directory = name == ".." ? NodePaths.ancestors(of: directory).last ?? "" : directory + "/" + name
       if temporaryDirectories.contains(directory) { return true }
     }
     return false
@@ -27,12 +26,12 @@ struct PathTrust {
   }
 
   /// Returns why an entry of a search path is unsafe, or `nil` if it is safe.
-  func risk(ofSearchEntry entry: String, expandedTo path: String) throws(Refusal) -> String? {
+  func risk(ofSearchEntry entry: String, expandedTo path: String) throws(InstallerError) -> String? {
     Self.isRelative(entry) ? "that depends on the directory in which it is started" : try risk(at: path)
   }
 
   /// Returns why an absolute path is unsafe, or `nil` if it is safe. The path need not exist.
-  func risk(at path: String) throws(Refusal) -> String? {
+  func risk(at path: String) throws(InstallerError) -> String? {
     let location = try files.locate(path)
     if Self.isTemporary(path) || Self.isTemporary("/" + location.path) {
       return "other users can place files there"

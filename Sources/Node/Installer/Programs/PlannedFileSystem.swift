@@ -33,7 +33,7 @@ final class PlannedFileSystem {
   init(_ tree: NodeTree, bundle: OpenBundle, treeLinks: [String]) {
     self.tree = tree
     self.bundle = bundle
-    releaseDirectory = Places.release(bundle.digest.description) + "/files"
+    releaseDirectory = NodePaths.release(bundle.digest.description) + "/files"
     trees = bundle.manifest.trees
     add(.link(target: "/" + releaseDirectory), at: BundleManifest.activeFiles)
     for file in bundle.manifest.files {
@@ -50,7 +50,7 @@ final class PlannedFileSystem {
   }
 
   /// Follows a path from the root, as the kernel will.
-  func locate(_ path: String) throws(Refusal) -> Location {
+  func locate(_ path: String) throws(InstallerError) -> Location {
     var location = Location()
     var remaining = Array(path.components(separatedBy: "/").reversed())
     var linkCount = 0
@@ -61,7 +61,7 @@ final class PlannedFileSystem {
         break
       }
       if name == ".." {
-        location.path = Places.parents(location.path).last ?? ""
+        location.path = NodePaths.ancestors(of: location.path).last ?? ""
         continue
       }
       let next = location.path.isEmpty ? name : location.path + "/" + name
@@ -79,22 +79,22 @@ final class PlannedFileSystem {
   }
 
   /// Returns whether the bundle has a file of this name in any directory.
-  func shipsFile(named name: String) throws(Refusal) -> Bool {
-    var isFound = bundle.manifest.files.contains { Places.name($0.path) == name }
+  func shipsFile(named name: String) throws(InstallerError) -> Bool {
+    var isFound = bundle.manifest.files.contains { NodePaths.lastComponent(of: $0.path) == name }
     for row in trees where !isFound {
-      try bundle.trees.walk(row) { entry throws(Refusal) in isFound = isFound || entry.name == name }
+      try bundle.trees.walk(row) { entry throws(InstallerError) in isFound = isFound || entry.name == name }
     }
     return isFound
   }
 
   private func add(_ entry: Entry, at path: String) {
-    if plannedEntries[Places.parent(path)] == nil {
-      for parent in Places.parents(path) { plannedEntries[parent] = .directory }
+    if plannedEntries[NodePaths.parent(of: path)] == nil {
+      for parent in NodePaths.ancestors(of: path) { plannedEntries[parent] = .directory }
     }
     plannedEntries[path] = entry
   }
 
-  private func entry(at path: String, noting location: inout Location) throws(Refusal) -> Entry? {
+  private func entry(at path: String, noting location: inout Location) throws(InstallerError) -> Entry? {
     let planned = plannedEntries[path]
     if let profilePath = profilePath(of: path) {
       guard planned == nil, !missingPaths.contains(path) else { return planned }
@@ -103,18 +103,15 @@ final class PlannedFileSystem {
       return plannedEntries[path]
     }
     if case .link = planned { return planned }
-    do throws(NodeFailure) {
-      guard let status = try tree.find(path) else { return planned }
-      if status.kind != .link { location.hostEntries.append((path, status)) }
-      if planned != nil || status.kind == .directory { return .directory }
-      guard status.kind == .link else { return .hostFile(size: status.size) }
-      return try tree.link(path).map { .link(target: $0) }
-    } catch {
-      throw error.refusal
-    }
+    guard let status = try tree.find(path) else { return planned }
+    if status.kind != .link { location.hostEntries.append((path, status)) }
+    if planned != nil || status.kind == .directory { return .directory }
+    guard status.kind == .link else { return .hostFile(size: status.size) }
+    return try tree.link(path).map { .link(target: $0) }
+
   }
 
-  private func treeEntry(at path: String) throws(Refusal) -> Entry? {
+  private func treeEntry(at path: String) throws(InstallerError) -> Entry? {
     guard let row = trees.first(where: { $0.encloses(path) }),
       let inner = path.removingPrefix(row.path + "/"),
       let entry = try bundle.trees.entry(atOrBelow: inner, in: row)

@@ -1,8 +1,8 @@
-internal import BundleReading
 internal import Bundles
 internal import InstallerCalls
 
-extension Inspection {
+/// Checks the release's programs against the node that is to run them.
+final class ProgramChecks: NodeCheck {
   /// A file of the release, and the unit in whose environment it will run.
   private struct Launch {
     let path: String
@@ -17,8 +17,11 @@ extension Inspection {
     }
   }
 
+  /// This is read when the first program needs it.
+  private var systemLibraries: SystemLibraries?
+
   /// Checks that the node can start each program of the release: its interpreter, libraries and processor.
-  mutating func checkPrograms(of units: [UnitSettings], reader: ProgramReader) throws(Refusal) {
+  func checkPrograms(of units: [UnitSettings], reader: ProgramReader) throws(InstallerError) {
     for launch in try launches(by: units, in: reader.files) {
       switch try reader.format(of: launch.location) {
       // A vendor's archive may have helpers for several platforms, of which its launcher picks one.
@@ -29,7 +32,7 @@ extension Inspection {
         try checkMachine(of: file, for: launch)
         try checkLibraries(of: file, for: launch, reader: reader)
       case .elf32, .damagedELF:
-        report(Refusal(rule: .loader, "not a 64-bit ELF file, or damaged"), for: launch)
+        report(InstallerError(rule: .loader, "not a 64-bit ELF file, or damaged"), for: launch)
       case .script(let line):
         try checkInterpreter(in: line, for: launch)
       case .elf, .notRead, .other:
@@ -38,7 +41,9 @@ extension Inspection {
     }
   }
 
-  private func launches(by units: [UnitSettings], in files: PlannedFileSystem) throws(Refusal) -> [Launch] {
+  private func launches(
+    by units: [UnitSettings], in files: PlannedFileSystem
+  ) throws(InstallerError) -> [Launch] {
     var launches: [Launch] = []
     for unit in units {
       for program in unit.programs where program.hasPrefix("/") {
@@ -60,72 +65,70 @@ extension Inspection {
     return launches
   }
 
-  private mutating func checkInterpreter(in line: String, for launch: Launch) throws(Refusal) {
+  private func checkInterpreter(in line: String, for launch: Launch) throws(InstallerError) {
     let words = UnitText.words(of: line)
     guard let interpreter = words.first else { return }
     guard interpreter.hasPrefix("/"), try hasAnyProgram(of: [interpreter]) else {
-      return report(Refusal(rule: .loader, "its interpreter \(interpreter) is missing"), for: launch)
+      return report(InstallerError(rule: .loader, "its interpreter \(interpreter) is missing"), for: launch)
     }
     let arguments = words.dropFirst().drop { $0 == "-S" || $0.utf8.contains(UInt8(ascii: "=")) }
     // After any other option of env(1), it is not known which word is the program.
     guard interpreter.hasSuffix("/env"), let name = arguments.first, !name.hasPrefix("-") else { return }
     let directories = launch.unit.variables["PATH"]?.components(separatedBy: ":") ?? []
     if try !hasAnyProgram(of: directories.map { $0 + "/" + name } + [name]) {
-      report(Refusal(rule: .loader, "its interpreter '\(name)' is missing"), for: launch)
+      report(InstallerError(rule: .loader, "its interpreter '\(name)' is missing"), for: launch)
     }
   }
 
-  private mutating func checkMachine(of file: ElfFile, for launch: Launch) throws(Refusal) {
+  private func checkMachine(of file: ElfFile, for launch: Launch) throws(InstallerError) {
     let system = try loadSystemLibraries()
     if file.machine != system.machine {
-      report(Refusal(rule: .loader, "built for another architecture (\(file.machine))"), for: launch)
+      report(InstallerError(rule: .loader, "built for another architecture (\(file.machine))"), for: launch)
     }
     let level = system.processorLevel
     if level > 0, file.processorLevel > level {
       let message = "it needs x86-64-v\(file.processorLevel), but this processor is x86-64-v\(level)"
-      report(Refusal(rule: .processor, message, help: "compile it for x86-64-v\(level)"), for: launch)
+      report(InstallerError(rule: .processor, message, help: "compile it for x86-64-v\(level)"), for: launch)
     }
     guard let interpreter = file.interpreter else { return }
     if manifest.target.system == "nixos", !interpreter.hasPrefix("/nix/store/") {
       let message = "NixOS cannot run programs that use \(interpreter)"
-      report(Refusal(rule: .loader, message, help: "link it statically, or build it with Nix"), for: launch)
+      report(
+        InstallerError(rule: .loader, message, help: "link it statically, or build it with Nix"), for: launch)
     } else if try !hasAnyProgram(of: [interpreter]) || !interpreter.hasPrefix("/") {
-      report(Refusal(rule: .loader, "its dynamic loader \(interpreter) is missing"), for: launch)
+      report(InstallerError(rule: .loader, "its dynamic loader \(interpreter) is missing"), for: launch)
     }
   }
 
-  private mutating func checkLibraries(of file: ElfFile, for launch: Launch, reader: ProgramReader)
-    throws(Refusal)
-  {
+  private func checkLibraries(
+    of file: ElfFile, for launch: Launch, reader: ProgramReader
+  ) throws(InstallerError) {
     let system = try loadSystemLibraries()
     let program = DynamicLoader.Object(
       file, at: launch.location, foundAt: "/" + launch.location.path, requester: nil)
     let check = LibraryCheck(
       loader: try DynamicLoader(loading: program, in: launch.unit, system: system, reader: reader),
-      unit: launch.unit, system: system, trust: try trust(for: launch.unit, in: reader.files),
+      unit: launch.unit, system: system, trust: try inspection.pathTrust(for: launch.unit, in: reader.files),
       hasLauncher: launch.hasLauncher)
     for finding in try check.findings() {
-      report(finding.refusal, for: launch, strictness: finding.strictness)
+      report(finding.error, for: launch, strictness: finding.strictness)
     }
   }
 
-  private mutating func loadSystemLibraries() throws(Refusal) -> SystemLibraries {
+  private func loadSystemLibraries() throws(InstallerError) -> SystemLibraries {
     if let systemLibraries { return systemLibraries }
-    let loaded = try asRefusal { () throws(NodeFailure) in
-      try SystemLibraries(tree, architecture: manifest.target.architecture)
-    }
+    let loaded = try SystemLibraries(tree, architecture: manifest.target.architecture)
     systemLibraries = loaded
     return loaded
   }
 
-  private mutating func report(
-    _ refusal: Refusal, for launch: Launch, strictness: LibraryCheck.Finding.Strictness = .refuses
+  private func report(
+    _ error: InstallerError, for launch: Launch, strictness: LibraryCheck.Finding.Strictness = .refuses
   ) {
-    var refusal = refusal
-    refusal.subject = launch.path
-    guard !findings.contains(refusal), !warnings.contains(refusal) else { return }
+    let finding = error.replacing(subject: launch.path)
+    guard !inspection.findings.contains(finding), !inspection.warnings.contains(finding) else { return }
     let isRefused =
       manifest.hasStrictLibrarySearch ? strictness != .warns : strictness == .refuses && launch.isDeclared
-    if isRefused { findings.append(refusal) } else { warnings.append(refusal) }
+    if isRefused { inspection.findings.append(finding) } else { inspection.warnings.append(finding) }
   }
 }

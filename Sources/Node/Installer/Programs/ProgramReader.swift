@@ -16,7 +16,7 @@ final class ProgramReader {
     case other
   }
 
-  private typealias Read = (_ offset: Int, _ count: Int) throws(Refusal) -> [UInt8]?
+  private typealias Read = (_ offset: Int, _ count: Int) throws(InstallerError) -> [UInt8]?
 
   private static let unpackedSizeLimit: Int = 8 << 20
 
@@ -31,28 +31,28 @@ final class ProgramReader {
     self.keptBlobs = keptBlobs
   }
 
-  func format(of location: PlannedFileSystem.Location) throws(Refusal) -> Format {
+  func format(of location: PlannedFileSystem.Location) throws(InstallerError) -> Format {
     if let format = formats[location.path] { return format }
     let format = try readFormat(of: location)
     formats[location.path] = format
     return format
   }
 
-  private func readFormat(of location: PlannedFileSystem.Location) throws(Refusal) -> Format {
+  private func readFormat(of location: PlannedFileSystem.Location) throws(InstallerError) -> Format {
     switch location.entry {
     case .hostFile(let size):
       return try parseHostFile(at: location.path, size: size)
     case .bundleFile(let file) where bundle.isPacked(file):
       guard let bytes = try bundle.text(of: file, limit: Self.unpackedSizeLimit) else { return .notRead }
-      return try Self.parse(size: bytes.count) { offset, count throws(Refusal) in
+      return try Self.parse(size: bytes.count) { offset, count throws(InstallerError) in
         Array(bytes[offset..<(offset + count)])
       }
     case .bundleFile(let file):
-      return try Self.parse(size: file.size) { offset, count throws(Refusal) in
+      return try Self.parse(size: file.size) { offset, count throws(InstallerError) in
         try bundle.piece(of: file, at: offset, count: count)
       }
     case .treeFile(let content) where bundle.trees.has(content.digest):
-      return try Self.parse(size: content.size) { offset, count throws(Refusal) in
+      return try Self.parse(size: content.size) { offset, count throws(InstallerError) in
         try bundle.trees.piece(of: content.digest, at: offset, count: count)
       }
     case .treeFile(let content):
@@ -63,30 +63,28 @@ final class ProgramReader {
     }
   }
 
-  private func parseHostFile(at path: String, size: Int) throws(Refusal) -> Format {
+  private func parseHostFile(at path: String, size: Int) throws(InstallerError) -> Format {
     let tree = keptBlobs.tree
-    return try Self.parse(size: size) { offset, count throws(Refusal) in
-      try asRefusal { () throws(NodeFailure) in
-        try tree.withFile(path) { file throws(NodeFailure) in
-          var buffer = [UInt8](repeating: 0, count: count)
-          return try tree.fill(&buffer, from: file, at: offset, path) == count ? buffer : nil
-        }
+    return try Self.parse(size: size) { offset, count throws(InstallerError) in
+      try tree.withFile(path) { file throws(InstallerError) in
+        var buffer = [UInt8](repeating: 0, count: count)
+        return try tree.fill(&buffer, from: file, at: offset, path) == count ? buffer : nil
       }
     }
   }
 
-  private static func parse(size: Int, reading read: Read) throws(Refusal) -> Format {
+  private static func parse(size: Int, reading read: Read) throws(InstallerError) -> Format {
     guard size > 0, let head = try read(0, min(size, 256)) else { return .other }
     if let line = String(decoding: head.prefix { $0 != 10 }, as: UTF8.self).removingPrefix("#!") {
       return .script(line)
     }
     guard ElfFile.isELF(head) else { return .other }
     if head.dropFirst(4).first == 1 { return .elf32 }
-    var readError: Refusal?
+    var readError: InstallerError?
     do throws(ElfFile.Damage) {
       let file = try ElfFile { offset, count in
         guard offset <= size, count <= size - offset else { return nil }
-        do throws(Refusal) {
+        do throws(InstallerError) {
           return try read(offset, count)
         } catch {
           readError = error

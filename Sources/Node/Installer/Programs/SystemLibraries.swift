@@ -22,7 +22,7 @@ struct SystemLibraries {
     [4, 3, 2].filter { $0 <= processorLevel }.map { "/glibc-hwcaps/x86-64-v\($0)/" } + ["/"]
   }
 
-  init(_ tree: NodeTree, architecture: String) throws(NodeFailure) {
+  init(_ tree: NodeTree, architecture: String) throws(InstallerError) {
     self.tree = tree
     self.architecture = architecture
     processorLevel = Int(tree.calls.processorLevel())
@@ -49,12 +49,12 @@ struct SystemLibraries {
   }
 
   /// Returns a directory in which the host has a library installed, even if the loader does not look there.
-  func installationDirectory(of name: String) throws(NodeFailure) -> String? {
+  func installationDirectory(of name: String) throws(InstallerError) -> String? {
     var directories = builtInDirectories + ["/lib64", "/usr/lib64", "/usr/local/lib"]
     if try tree.find("etc/ld.so.conf.d")?.kind == .directory {
       for file in try tree.list("etc/ld.so.conf.d") where file.hasSuffix(".conf") {
         guard let path = try tree.resolved("etc/ld.so.conf.d/" + file) else { continue }
-        directories += try tree.lines(in: path)?.filter { $0.hasPrefix("/") } ?? []
+        directories += try tree.readLines(in: path)?.filter { $0.hasPrefix("/") } ?? []
       }
     }
     for directory in directories where try tree.resolved(directory + "/" + name) != nil { return directory }

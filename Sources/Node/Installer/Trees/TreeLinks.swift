@@ -8,22 +8,22 @@ internal import InstallerCalls
 /// other files in it or a service writes below it.
 struct TreeLinks {
   private let tree: NodeTree
-  private let replaced: ReplacedFolders
+  private let replaced: ReplacedDirectories
   /// Directories that must be real ones.
   private let needed: Set<String>
 
   /// - Parameter text: Gives units and tmpfiles.d(5) by path.
   static func all(
     of bundle: OpenBundle, in tree: NodeTree, after active: InstalledRelease?, text: (String) -> [UInt8]?
-  ) throws(Refusal) -> [String] {
+  ) throws(InstallerError) -> [String] {
     let manifest: BundleManifest = bundle.manifest
     guard !manifest.trees.isEmpty else { return [] }
     let written: [String] =
       DataDirectory.all(of: manifest, text: text).map { $0.path } + workplaces(of: manifest, text: text)
     let others: [String] = written + manifest.host.madeFiles + manifest.secrets.map { $0.path }
     let links: TreeLinks = TreeLinks(
-      tree: tree, replaced: ReplacedFolders(tree, of: active),
-      needed: Set(written + others.flatMap(Places.parents)))
+      tree: tree, replaced: ReplacedDirectories(tree, of: active),
+      needed: Set(written + others.flatMap(NodePaths.ancestors)))
     var found: [String] = []
     for row in manifest.trees { found += try links.paths(of: row, in: bundle.trees) }
     return found.sorted()
@@ -32,43 +32,45 @@ struct TreeLinks {
   /// A kept release with links that suit the host as it is now: a directory that has got data since has to stay.
   ///
   /// - Parameter active: The release whose links are about to go.
-  static func adapt(_ kept: InstalledRelease, in tree: NodeTree, after active: InstalledRelease?)
-    throws(NodeFailure) -> InstalledRelease
-  {
+  static func adapt(
+    _ kept: InstalledRelease, in tree: NodeTree, after active: InstalledRelease?
+  ) throws(InstallerError) -> InstalledRelease {
     let links: TreeLinks = TreeLinks(
-      tree: tree, replaced: ReplacedFolders(tree, of: active),
-      needed: Set(kept.treeLinks.flatMap(Places.parents)))
-    let record: String = Places.treeLinks(of: kept.id)
+      tree: tree, replaced: ReplacedDirectories(tree, of: active),
+      needed: Set(kept.treeLinks.flatMap(NodePaths.ancestors)))
+    let record: String = NodePaths.treeLinks(of: kept.id)
     var found: [String] = []
-    do throws(Refusal) {
+    do throws(InstallerError) {
       for row in kept.manifest.trees { found += try links.paths(of: row, in: kept.trees(in: tree)) }
     } catch {
-      throw NodeFailure("read", Places.lists(of: kept.id), .io)
+      throw InstallerError(failedTo: "read", path: NodePaths.lists(of: kept.id), errno: .io)
     }
     guard found.sorted() != kept.treeLinks else { return kept }
-    try tree.record(found.sorted(), in: record)
-    return try kept.reread(in: tree)
+    try tree.writeRecord(found.sorted(), in: record)
+    return try kept.reloaded(from: tree)
   }
 
   /// Ends the way back where a parked link cannot return, as a directory with data has its path. It can be repeated.
-  static func reinstate(_ old: InstalledRelease, in tree: NodeTree) throws(NodeFailure) {
+  static func reinstate(_ old: InstalledRelease, in tree: NodeTree) throws(InstallerError) {
     var blocked: Set<String> = []
-    for path in Set(old.treeLinks + old.treeLinks.flatMap(Places.parents)).sorted()
+    for path in Set(old.treeLinks + old.treeLinks.flatMap(NodePaths.ancestors)).sorted()
     where try tree.find(path)?.kind == .directory {
-      if try tree.link(FormerFiles.parked(path)) == Places.target(of: path) { blocked.insert(path) }
+      if try tree.link(ObsoleteFiles.parked(path)) == NodePaths.linkTarget(for: path) { blocked.insert(path) }
     }
     guard !blocked.isEmpty else { return }
     for path in try adapt(old, in: tree, after: nil).linkedFiles
-    where blocked.contains(path) || Places.parents(path).contains(where: blocked.contains) {
-      try tree.makeFolders(Places.parent(path))
-      if try tree.link(path) == Places.target(of: path) { continue }
-      if try tree.status(path) != nil { try tree.rename(path, to: Switching.freeName(for: path, in: tree)) }
-      try tree.makeLink(Places.target(of: path), at: path)
+    where blocked.contains(path) || NodePaths.ancestors(of: path).contains(where: blocked.contains) {
+      try tree.makeDirectories(NodePaths.parent(of: path))
+      if try tree.link(path) == NodePaths.linkTarget(for: path) { continue }
+      if try tree.status(path) != nil {
+        try tree.rename(path, to: ReleaseTransaction.freeName(for: path, in: tree))
+      }
+      try tree.makeLink(NodePaths.linkTarget(for: path), at: path)
     }
     for path in blocked.sorted() {
-      try tree.syncAll(Places.parent(path))
-      try tree.remove(FormerFiles.parked(path))
-      try tree.sync(Places.parent(FormerFiles.parked(path)))
+      try tree.syncAll(NodePaths.parent(of: path))
+      try tree.remove(ObsoleteFiles.parked(path))
+      try tree.sync(NodePaths.parent(of: ObsoleteFiles.parked(path)))
     }
   }
 
@@ -76,7 +78,7 @@ struct TreeLinks {
   /// go on writing into the release that it has started from.
   private static func workplaces(of manifest: BundleManifest, text: (String) -> [UInt8]?) -> [String] {
     manifest.units.filter { $0.isEnabled }.compactMap { unit -> String? in
-      let bytes: [UInt8] = text(Places.units + unit.name) ?? []
+      let bytes: [UInt8] = text(NodePaths.unitDirectory + unit.name) ?? []
       let last = { (key: String) -> String? in UnitText.values(of: key, in: bytes).last }
       guard last("User") ?? "root" == "root", !UnitText.hasDynamicUser(bytes),
         last("ProtectSystem") != "strict"
@@ -85,15 +87,15 @@ struct TreeLinks {
     }
   }
 
-  private func paths(of row: BundleManifest.File, in trees: OpenTrees) throws(Refusal) -> [String] {
+  private func paths(of row: BundleManifest.File, in trees: OpenTrees) throws(InstallerError) -> [String] {
     if try canLink(row.path) { return [row.path] }
     var (found, real, linked): ([String], Set<String>, String) = (
-      [], Set(Places.parents(row.path) + [row.path]), "/"
+      [], Set(NodePaths.ancestors(of: row.path) + [row.path]), "/"
     )
-    try trees.walk(row) { entry throws(Refusal) in
+    try trees.walk(row) { entry throws(InstallerError) in
       let path: String = row.path + "/" + entry.path
       if path.hasPrefix(linked) { return }
-      for folder in Places.parents(path) where !real.contains(folder) {
+      for folder in NodePaths.ancestors(of: path) where !real.contains(folder) {
         if try canLink(folder) {
           linked = folder + "/"
           return found.append(folder)
@@ -105,10 +107,8 @@ struct TreeLinks {
     return found
   }
 
-  private func canLink(_ folder: String) throws(Refusal) -> Bool {
+  private func canLink(_ folder: String) throws(InstallerError) -> Bool {
     guard folder.utf8.contains(47), !needed.contains(folder) else { return false }
-    return try asRefusal { () throws(NodeFailure) in
-      try tree.find(folder)?.kind != .directory ? true : replaced.canGo(folder)
-    }
+    return try tree.find(folder)?.kind != .directory ? true : replaced.canGo(folder)
   }
 }

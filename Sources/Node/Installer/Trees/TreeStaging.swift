@@ -14,23 +14,23 @@ struct TreeStaging {
   private var tree: NodeTree { kept.tree }
 
   /// Returns the files that it has written, for reading them back.
-  func run() throws(Refusal) -> [ReadBack.File] {
+  func run() throws(InstallerError) -> [ReadBack.File] {
     let top: String = stage + "/files/" + row.path
     let folders: OpenFolders = OpenFolders(tree, below: top, makes: true)
     let former: [OpenFolders] = kept.releases.map {
-      OpenFolders(tree, below: Places.stored(row.path, in: $0.id))
+      OpenFolders(tree, below: NodePaths.stored(row.path, in: $0.id))
     }
     var (written, moved): ([ReadBack.File], [TreeList.Entry]) = ([], [])
     for list in try [row.digest] + trees.parts(of: row) { try write(list: list) }
-    try trees.walk(row) { entry throws(Refusal) in
-      try work(on: entry, in: folders) { folder throws(Refusal) in
+    try trees.walk(row) { entry throws(InstallerError) in
+      try work(on: entry, in: folders) { folder throws(InstallerError) in
         switch entry.kind {
         case .link(let target):
-          try asRefusal { () throws(NodeFailure) in try folder.makeLink(target, at: entry.name) }
+          try folder.makeLink(target, at: entry.name)
         case .file(let content):
           if former.contains(where: { link(entry, content, from: $0, into: folder) }) { return }
           guard trees.has(content.digest) else { return moved.append(entry) }
-          try folder.create(entry.name, mode: content.mode, owner: (0, 0)) { put throws(Refusal) in
+          try folder.create(entry.name, mode: content.mode, owner: (0, 0)) { put throws(InstallerError) in
             try trees.copy(content.digest, put)
           }
           written.append(
@@ -42,7 +42,9 @@ struct TreeStaging {
   }
 
   /// The files that the node has at other paths.
-  private func write(_ moved: [TreeList.Entry], in folders: OpenFolders) throws(Refusal) -> [ReadBack.File] {
+  private func write(
+    _ moved: [TreeList.Entry], in folders: OpenFolders
+  ) throws(InstallerError) -> [ReadBack.File] {
     var wanted: Set<SHA256Digest> = []
     for entry in moved { if case .file(let content) = entry.kind { wanted.insert(content.digest) } }
     let sources: [SHA256Digest: String] = kept.paths(of: wanted)
@@ -50,14 +52,12 @@ struct TreeStaging {
     for entry in moved {
       guard case .file(let content) = entry.kind else { continue }
       let path: String = row.path + "/" + entry.path
-      guard let source = sources[content.digest] else { throw KeptBlobs.lacking(path) }
-      try work(on: entry, in: folders) { folder throws(Refusal) in
-        try asRefusal { () throws(NodeFailure) in
-          try folder.create(entry.name, mode: content.mode, owner: (0, 0), isDurable: false) {
-            file throws(NodeFailure) in
-            try tree.pieces(of: source) { piece throws(NodeFailure) in
-              try folder.write(piece, to: file, entry.name)
-            }
+      guard let source = sources[content.digest] else { throw KeptBlobs.missingFileError(for: path) }
+      try work(on: entry, in: folders) { folder throws(InstallerError) in
+        try folder.create(entry.name, mode: content.mode, owner: (0, 0), isDurable: false) {
+          file throws(InstallerError) in
+          try tree.pieces(of: source) { piece throws(InstallerError) in
+            try folder.write(piece, to: file, entry.name)
           }
         }
       }
@@ -69,8 +69,8 @@ struct TreeStaging {
   private func link(
     _ entry: TreeList.Entry, _ content: TreeList.Content, from former: OpenFolders, into folder: NodeTree
   ) -> Bool {
-    let isLinked: Bool?? = lenient { () throws(NodeFailure) in
-      try former.inFolder(entry.folder) { source throws(NodeFailure) -> Bool in
+    let isLinked: Bool?? = ignoringIOErrors { () throws(InstallerError) in
+      try former.inFolder(entry.folder) { source throws(InstallerError) -> Bool in
         guard
           let status = kept.digests.status(
             of: entry.name, with: content.digest, size: content.size, in: source)
@@ -84,25 +84,20 @@ struct TreeStaging {
     return isLinked == true
   }
 
-  private func write(list digest: SHA256Digest) throws(Refusal) {
+  private func write(list digest: SHA256Digest) throws(InstallerError) {
     let path: String = stage + "/lists/" + digest.description
     // Two trees may share a part.
-    if try asRefusal({ () throws(NodeFailure) in try tree.status(path) }) != nil { return }
+    if try tree.status(path) != nil { return }
     if let copy = kept.list(digest), tree.linkFile(copy.path, at: path) { return }
     let bytes: [UInt8] = try trees.list(digest, of: row)
-    try tree.create(path, mode: 0o644, owner: (0, 0)) { put throws(Refusal) in try put(bytes) }
+    try tree.create(path, mode: 0o644, owner: (0, 0)) { put throws(InstallerError) in try put(bytes) }
   }
 
   private func work(
-    on entry: TreeList.Entry, in folders: OpenFolders, _ body: (NodeTree) throws(Refusal) -> Void
-  ) throws(Refusal) {
-    let result: Result<Void, Refusal>? = try asRefusal { () throws(NodeFailure) in
-      try folders.inFolder(entry.folder) { folder throws(NodeFailure) in
-        Result<Void, Refusal> { () throws(Refusal) in try body(folder) }
-      }
-    }
-    if let result { return try result.get() }
-    throw Refusal(
+    on entry: TreeList.Entry, in folders: OpenFolders, _ body: (NodeTree) throws(InstallerError) -> Void
+  ) throws(InstallerError) {
+    if try folders.inFolder(entry.folder, body) != nil { return }
+    throw InstallerError(
       .io, "cannot open a directory that was just created", subject: row.path + "/" + entry.folder)
   }
 }

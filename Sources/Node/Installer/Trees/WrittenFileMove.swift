@@ -15,7 +15,7 @@ final class WrittenFileMove {
   private var written: Set<String> = []
   /// The releases in which a file had to stay, and the first reason.
   private(set) var stuck: [String] = []
-  private(set) var failure: NodeFailure?
+  private(set) var failure: InstallerError?
 
   init(_ tree: NodeTree, to target: InstalledRelease?) {
     (self.tree, self.target, links) = (tree, target, Set(target?.treeLinks ?? []))
@@ -24,16 +24,16 @@ final class WrittenFileMove {
   /// Shows the files of the active release in the target, and moves nothing.
   ///
   /// - Parameter isView: Whether the host's directories have the target's links already, in a layer that does not last.
-  func show(from source: InstalledRelease, isView: Bool = false) throws(NodeFailure) {
+  func show(from source: InstalledRelease, isView: Bool = false) throws(InstallerError) {
     let shown: Set<String> = Set(source.treeLinks)
     for path in try WrittenFiles(tree, of: source).paths {
-      let isShown: Bool = Places.parents(path).contains(where: shown.contains)
-      try show(Places.stored(path, in: source.id), as: path, isShown, onHost: isView && isShown)
+      let isShown: Bool = NodePaths.ancestors(of: path).contains(where: shown.contains)
+      try show(NodePaths.stored(path, in: source.id), as: path, isShown, onHost: isView && isShown)
     }
   }
 
   /// Takes the files of these releases, or of all.
-  func gather(from names: [String]? = nil) throws(NodeFailure) {
+  func gather(from names: [String]? = nil) throws(InstallerError) {
     let others: [String] = try WrittenFiles.holders(in: tree).filter {
       $0 != target?.id && names?.contains($0) != false
     }
@@ -43,11 +43,11 @@ final class WrittenFileMove {
       (written, signposts) = (Set(own.paths), own.signposts)
     }
     for id in others {
-      if let source = try InstalledRelease.readable(tree, id: id) { try gather(source) }
+      if let source = try InstalledRelease.loadIfSupported(id: id, in: tree) { try gather(source) }
     }
     guard let target else { return }
     for path in signposts {
-      let stored: String = Places.stored(path, in: target.id)
+      let stored: String = NodePaths.stored(path, in: target.id)
       // One that leads straight to a file is still of use: that is on the host, or had to stay in another release.
       guard let way = try tree.link(stored) else { continue }
       let end: String = String(way.dropFirst())
@@ -57,7 +57,7 @@ final class WrittenFileMove {
   }
 
   /// Takes what was written into a directory of links while a switch has parked it.
-  func gather(parked place: String, as path: String, beside former: [String: String]) throws(NodeFailure) {
+  func gather(parked place: String, as path: String, beside former: [String: String]) throws(InstallerError) {
     guard try tree.status(place)?.kind == .directory else { return }
     for name in try tree.list(place) {
       let (inner, innerPath): (String, String) = (place + "/" + name, path + "/" + name)
@@ -70,35 +70,37 @@ final class WrittenFileMove {
     }
   }
 
-  private func gather(_ source: InstalledRelease) throws(NodeFailure) {
+  private func gather(_ source: InstalledRelease) throws(InstallerError) {
     let paths: [String] = try WrittenFiles(tree, of: source, beside: target).paths
     guard !paths.isEmpty else { return }
     let (shown, all): (Set<String>, Set<String>) = (Set(source.treeLinks), Set(paths))
     // These links must not use up the reserve.
-    let hasRoom: Bool = try Reserve(tree: tree).shortage(of: paths.count + 256) == nil
+    let hasRoom: Bool = try DiskReserve(tree: tree).shortage(of: paths.count + 256) == nil
     for path in paths {
-      let stored: String = Places.stored(path, in: source.id)
-      let isShown: Bool = Places.parents(path).contains(where: shown.contains)
-      do throws(NodeFailure) {
+      let stored: String = NodePaths.stored(path, in: source.id)
+      let isShown: Bool = NodePaths.ancestors(of: path).contains(where: shown.contains)
+      do throws(InstallerError) {
         let former: String? = try formerPath(of: path, in: source, isShown)
         try move(stored, to: former.flatMap { all.contains($0) ? nil : $0 } ?? path, isShown)
-        let way: String = isShown ? "/" + path : Places.target(of: path)
-        if hasRoom { _ = lenient { () throws(NodeFailure) in try tree.makeLink(way, at: stored) } }
+        let way: String = isShown ? "/" + path : NodePaths.linkTarget(for: path)
+        if hasRoom {
+          _ = ignoringIOErrors { () throws(InstallerError) in try tree.makeLink(way, at: stored) }
+        }
       } catch {
         failure = failure ?? error
         if stuck.last != source.id { stuck.append(source.id) }
       }
     }
-    try tree.syncAll(Places.releases)
+    try tree.syncAll(NodePaths.releases)
   }
 
   /// That of a file which had to make room for one of its release, if the target leaves it free.
-  private func formerPath(of path: String, in source: InstalledRelease, _ isShown: Bool) throws(NodeFailure)
-    -> String?
-  {
-    let former: String = String(path.dropLast(Switching.keptSuffix.utf8.count))
-    guard path.hasSuffix(Switching.keptSuffix), !former.hasSuffix("/"),
-      try tree.status(Places.stored(former, in: source.id))?.kind == .file
+  private func formerPath(
+    of path: String, in source: InstalledRelease, _ isShown: Bool
+  ) throws(InstallerError) -> String? {
+    let former: String = String(path.dropLast(ReleaseTransaction.keptSuffix.utf8.count))
+    guard path.hasSuffix(ReleaseTransaction.keptSuffix), !former.hasSuffix("/"),
+      try tree.status(NodePaths.stored(former, in: source.id))?.kind == .file
     else { return nil }
     let next: String = place(of: former, isShown)
     if try tree.find(next) == nil { return former }
@@ -109,21 +111,23 @@ final class WrittenFileMove {
   private func place(of path: String, _ isShown: Bool) -> String {
     guard let target,
       isShown
-        ? Places.parents(path).contains(where: links.contains)
+        ? NodePaths.ancestors(of: path).contains(where: links.contains)
         : target.manifest.trees.contains(where: { $0.encloses(path) })
     else { return path }
-    return Places.stored(path, in: target.id)
+    return NodePaths.stored(path, in: target.id)
   }
 
   /// The entries of a directory that the target has as well; `nil` for all else.
-  private func merged(_ source: String, into path: String, _ isShown: Bool) throws(NodeFailure) -> [String]? {
+  private func merged(
+    _ source: String, into path: String, _ isShown: Bool
+  ) throws(InstallerError) -> [String]? {
     guard try tree.status(source)?.kind == .directory,
-      try tree.hasFolders(above: place(of: path + "/", isShown))
+      try tree.hasDirectories(above: place(of: path + "/", isShown))
     else { return nil }
     return try tree.list(source)
   }
 
-  private func show(_ source: String, as path: String, _ isShown: Bool, onHost: Bool) throws(NodeFailure) {
+  private func show(_ source: String, as path: String, _ isShown: Bool, onHost: Bool) throws(InstallerError) {
     if let names = try merged(source, into: path, isShown) {
       for name in names { try show(source + "/" + name, as: path + "/" + name, isShown, onHost: onHost) }
       return
@@ -134,15 +138,19 @@ final class WrittenFileMove {
     if try tree.status(place) == nil { try tree.makeLink("/" + source, at: place) }
   }
 
-  private func move(_ source: String, to path: String, _ isShown: Bool) throws(NodeFailure) {
+  private func move(_ source: String, to path: String, _ isShown: Bool) throws(InstallerError) {
     if try tree.isSignpost(source, to: path) { return try tree.remove(source) }
     if let names = try merged(source, into: path, isShown) {
       for name in names { try move(source + "/" + name, to: path + "/" + name, isShown) }
-      guard try tree.removeEmptyFolder(source) else { throw NodeFailure("move", source, .notEmpty) }
+      guard try tree.removeEmptyFolder(source) else {
+        throw InstallerError(failedTo: "move", path: source, errno: .notEmpty)
+      }
       return
     }
     // Also for a name that is not UTF-8.
-    guard let status = try tree.status(source) else { throw NodeFailure("move", source, .notUnderstood) }
+    guard let status = try tree.status(source) else {
+      throw InstallerError(failedTo: "move", path: source, errno: .notUnderstood)
+    }
     let place: String = try makeWay(to: place(of: path, isShown), for: source)
     if place != path, try tree.isSignpost(place, to: path) {
       if status.kind == .directory { try tree.remove(place) }
@@ -150,9 +158,9 @@ final class WrittenFileMove {
       let isWritten: Bool =
         place == path
         ? target?.paths.contains(path) != true
-        : written.contains(path) || Places.parents(path).contains(where: written.contains)
+        : written.contains(path) || NodePaths.ancestors(of: path).contains(where: written.contains)
       if isWritten, try isSame(source, status, as: place, other) { return try tree.remove(source) }
-      let aside: String = try Switching.freeName(for: place, in: tree)
+      let aside: String = try ReleaseTransaction.freeName(for: place, in: tree)
       guard isWritten, other.kind == status.kind, status.modified > other.modified else {
         return try rename(source, to: aside)
       }
@@ -162,9 +170,9 @@ final class WrittenFileMove {
     written.insert(path)
   }
 
-  private func isSame(_ one: String, _ status: NodeStatus, as other: String, _ otherStatus: NodeStatus)
-    throws(NodeFailure) -> Bool
-  {
+  private func isSame(
+    _ one: String, _ status: NodeStatus, as other: String, _ otherStatus: NodeStatus
+  ) throws(InstallerError) -> Bool {
     guard status.kind == otherStatus.kind, status.size == otherStatus.size else { return false }
     guard status.kind == .file else { return try tree.link(one) == tree.link(other) }
     if (status.device, status.inode) == (otherStatus.device, otherStatus.inode) { return true }
@@ -173,40 +181,42 @@ final class WrittenFileMove {
   }
 
   /// Creates the directories above a place. Returns another one if a file has the name of one of them.
-  private func makeWay(to place: String, for source: String) throws(NodeFailure) -> String {
+  private func makeWay(to place: String, for source: String) throws(InstallerError) -> String {
     var folder: String = "."
-    for step in Places.parents(place) {
-      folder = NodeTree.path(of: Places.name(step), in: folder)
+    for step in NodePaths.ancestors(of: place) {
+      folder = NodeTree.path(of: NodePaths.lastComponent(of: step), in: folder)
       if let path = target?.path(ofStored: folder), try tree.isSignpost(folder, to: path) {
         try tree.remove(folder)
       }
-      while let status = try tree.status(folder), status.kind != .directory { folder += Switching.keptSuffix }
-      if try tree.makeMissingFolder(folder, mode: 0o755) { try tree.sync(Places.parent(folder)) }
+      while let status = try tree.status(folder), status.kind != .directory {
+        folder += ReleaseTransaction.keptSuffix
+      }
+      if try tree.makeMissingFolder(folder, mode: 0o755) { try tree.sync(NodePaths.parent(of: folder)) }
     }
     // A task may have opened the directory to a service, or closed it to others.
     let isPlain = { (status: NodeStatus) -> Bool in status.owner == 0 && status.mode == 0o755 }
-    if let former = try tree.status(Places.parent(source)), !isPlain(former),
+    if let former = try tree.status(NodePaths.parent(of: source)), !isPlain(former),
       try tree.status(folder).map(isPlain) == true
     {
       try tree.giveFolder(folder, rightsOf: former)
     }
-    return folder + "/" + Places.name(place)
+    return folder + "/" + NodePaths.lastComponent(of: place)
   }
 
-  private func rename(_ source: String, to place: String) throws(NodeFailure) {
-    do throws(NodeFailure) { return try tree.rename(source, to: place) } catch {
-      guard error.reason == .otherDevice else { throw error }
+  private func rename(_ source: String, to place: String) throws(InstallerError) {
+    do throws(InstallerError) { return try tree.rename(source, to: place) } catch {
+      guard error.errno == .otherDevice else { throw error }
     }
-    let fresh: String = Places.hidden(place, "new")
+    let fresh: String = NodePaths.hiddenSibling(of: place, kind: "new")
     try tree.removeTree(fresh)
-    do throws(NodeFailure) { try tree.copyTree(source, to: fresh) } catch {
+    do throws(InstallerError) { try tree.copyTree(source, to: fresh) } catch {
       try tree.removeTree(fresh)
       throw error
     }
-    try tree.syncAll(Places.parent(place))
+    try tree.syncAll(NodePaths.parent(of: place))
     // A socket has no copy.
     if try tree.status(fresh) != nil { try tree.rename(fresh, to: place) }
-    try tree.sync(Places.parent(place))
+    try tree.sync(NodePaths.parent(of: place))
     try tree.removeTree(source)
   }
 }

@@ -36,7 +36,7 @@ extension WebRequest {
     if reference.hasPrefix("//") { return base.scheme + ":" + reference }
     if reference.hasPrefix("/") { return base.origin + reference }
     if firstSegment.isEmpty { return base.origin + base.path + reference }
-    return base.origin + Places.parent(base.path) + "/" + reference
+    return base.origin + NodePaths.parent(of: base.path) + "/" + reference
   }
 
   private static func percentEncoded(_ text: String) -> String {

@@ -1,0 +1,57 @@
+internal import Bundles
+internal import InstallerCalls
+
+/// Makes AppArmor, sshd, the kernel and apt take a release's settings, and the host's again for those that it lacks.
+struct SystemSettings {
+  private typealias HostChanges = BundleManifest.HostChanges
+
+  let context: InstallerContext
+  let old: InstalledRelease?
+  let new: InstalledRelease?
+  let isRollback: Bool
+
+  private var kernel: KernelSettings { .init(tree: context.tree) }
+
+  /// Reloads AppArmor's profiles if the release changes them. A broken one does not stop a rollback, which may be its fix.
+  func reloadConfinement() throws(InstallerError) {
+    let oldFiles = old?.confinementFiles ?? []
+    let newFiles = new?.confinementFiles ?? []
+    guard oldFiles != newFiles || (old === new && !newFiles.isEmpty) else { return }
+    do throws(InstallerError) {
+      try context.confinement.reload(isStrict: !isRollback)
+    } catch {
+      guard isRollback else { throw error }
+      context.console.log(.warning, error.message)
+    }
+  }
+
+  /// Applies the settings of sshd, the kernel and apt. `units` are the system's units whose files have changed.
+  func apply(reloading units: [String]) throws(InstallerError) {
+    guard context.isRunningSystem else { return }
+    if units.contains(HostChanges.sshUnit) { try context.serviceManager.reloadSSH() }
+    do throws(InstallerError) {
+      try saveAndRestoreKernelValues()
+      try context.findPackageManager()?.claim(for: new?.manifest)
+    } catch {
+      // These steps take room, and a full disk must not prevent a rollback.
+      guard isRollback else { throw error }
+      context.console.log(.warning, error.message)
+    }
+    // Files of the host that were read after the release's may have set other values at the boot.
+    let hasChanged = units.contains(HostChanges.kernelUnit) || old?.generatedFiles != new?.generatedFiles
+    guard hasChanged, new?.links[HostChanges.kernelSettings] != nil else { return }
+    if let cause = kernel.apply(HostChanges.kernelSettings) {
+      throw InstallerError(.rolledBack, "the kernel refuses a setting: \(cause)")
+    }
+  }
+
+  /// Saves the kernel's values of the settings that the release adds, and restores those of the settings that it drops.
+  private func saveAndRestoreKernelValues() throws(InstallerError) {
+    let oldKeys = old?.manifest.kernelSettings ?? []
+    let newKeys = new?.manifest.kernelSettings ?? []
+    try kernel.note(newKeys.filter { !oldKeys.contains($0) })
+    if let cause = try kernel.restore(allBut: newKeys, former: oldKeys) {
+      context.console.log(.warning, "the kernel refuses a former setting: \(cause)")
+    }
+  }
+}

@@ -1,0 +1,121 @@
+internal import Bundles
+internal import InstallerCalls
+
+/// `remove` and `eject`: take imagegen off the host, with or without the services of its release.
+struct DepartureJob {
+  let context: InstallerContext
+  let kind: DeparturePlan.Kind
+  let isDryRun: Bool
+  let activationOptions: ActivationOptions
+
+  private var tree: NodeTree { context.tree }
+  private var console: Console { context.console }
+  private var activation: Activation { .init(context: context, options: activationOptions) }
+  private var managesRunningUnits: Bool { context.isRunningSystem && context.options.managesUnits }
+
+  func run() throws(InstallerError) -> ExitCode {
+    try context.requireRootUser()
+    guard try tree.status("etc/NIXOS") == nil else {
+      throw InstallerError(
+        .wrongNode, "\(kind.rawValue) does not work on NixOS, where the release is the whole system")
+    }
+    if isDryRun {
+      try printPlan()
+      return .done
+    }
+    var status = ExitCode.done
+    if try context.hasStateDirectory() {
+      status = try ExclusiveAccess(context: context, departure: kind).run { _ throws(InstallerError) in
+        try leaveHost()
+      }
+    }
+    try OwnRecords(tree: tree).removeProgram()
+    console.log(
+      .info, kind == .remove ? "imagegen and its services have left this host" : "imagegen has left this host"
+    )
+    return status
+  }
+
+  private func printPlan() throws(InstallerError) {
+    try Departure.requireNone(in: tree, except: kind)
+    var plan = DeparturePlan()
+    if let release = try loadDepartingRelease() {
+      switch kind {
+      case .remove: plan = try Removal(activation: activation, release: release).plan()
+      case .eject: plan = Ejection(activation: activation, release: release).plan
+      }
+    }
+    if context.options.isJSON { return console.printResult(plan.json) }
+    for line in plan.lines { console.printResult(line) }
+  }
+
+  /// Returns the active release, if any, and throws if the node cannot do without the installer yet.
+  private func loadDepartingRelease() throws(InstallerError) -> InstalledRelease? {
+    try context.releases.requireNoPendingConfirmation()
+    guard let release = try context.releases.loadActive() else { return nil }
+    if kind == .remove { try context.hostUnits.requireReadableRecords(mayReset: false) }
+    if kind == .eject, managesRunningUnits { try requireFinishedFirstBoot(of: release) }
+    return release
+  }
+
+  /// Throws if a first-boot step, which runs this program, has not succeeded yet.
+  private func requireFinishedFirstBoot(of release: InstalledRelease) throws(InstallerError) {
+    for unit in release.units where unit.role == .step && unit.name != BundleManifest.Unit.clusterHealth {
+      guard ["activating", "failed"].contains(context.serviceManager.state(of: unit.name)) else { continue }
+      throw InstallerError(
+        .units, "\(unit.name) has not succeeded yet, and needs this program",
+        help: "see why in the `logs` of \(unit.name)")
+    }
+  }
+
+  /// Begins or resumes the departure, and returns the exit status. It ends even if a unit does not start afterwards.
+  private func leaveHost() throws(InstallerError) -> ExitCode {
+    let release = try loadDepartingRelease()
+    let interrupted = try Departure.load(from: tree)
+    var departure = interrupted ?? Departure(kind: kind)
+    var unitError: InstallerError?
+    if let release {
+      DiskReserve(tree: tree).open()
+      if interrupted == nil { try moveWrittenFiles(into: release) }
+      try UsedDirectories(tree: tree).record(release.manifest)
+      switch kind {
+      case .remove: unitError = try Removal(activation: activation, release: release).run(&departure)
+      case .eject: unitError = try Ejection(activation: activation, release: release).run(departure)
+      }
+      try moveWrittenFiles(into: nil)
+    }
+    try removeInstallerState(loginFiles: departure.loginFiles)
+    guard let unitError else { return .done }
+    console.reportActivationError(unitError)
+    return .unhealthy
+  }
+
+  /// Moves the files that were written into the trees of any release into the given one, or onto the host for `nil`.
+  private func moveWrittenFiles(into release: InstalledRelease?) throws(InstallerError) {
+    let move = WrittenFileMove(tree, to: release)
+    try move.gather()
+    if let error = move.failure { throw error }
+  }
+
+  /// Deletes the stored releases, the files that let the operator log in, and the installer's records.
+  private func removeInstallerState(loginFiles: [String]) throws(InstallerError) {
+    if kind == .remove {
+      context.containerImages.sweep(isLeaving: true)
+      UnitHolds(context: context).releaseAll()
+    }
+    try context.confinement.withdraw()
+    let records = OwnRecords(tree: tree)
+    try records.removeReleases(kind)
+    for path in loginFiles where try tree.hasDirectories(above: path) { try tree.remove(path) }
+    try CreatedDirectories(tree: tree).prune(beside: nil)
+    if managesRunningUnits {
+      context.serviceManager.attempt(["daemon-reload"])
+      do throws(InstallerError) {
+        if !loginFiles.isEmpty { try context.serviceManager.reloadSSH() }
+      } catch {
+        console.log(.warning, error.message)
+      }
+    }
+    try records.removeRest()
+  }
+}

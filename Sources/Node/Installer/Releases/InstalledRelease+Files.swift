@@ -1,0 +1,72 @@
+internal import BundleReading
+internal import Bundles
+internal import InstallerCalls
+
+extension InstalledRelease {
+  /// The target of every link that the release has on the node, by the link's path.
+  var links: [String: String] {
+    var links = enablingLinks
+    for path in linkedFiles { links[path] = NodePaths.linkTarget(for: path) }
+    return links
+  }
+
+  /// The paths at which a link leads to one of its files or secrets. Its host names go into the `HostsFile` instead.
+  var linkedFiles: [String] {
+    manifest.linkedPaths(beside: treeLinks).filter { $0 != HostsFile.path } + secrets
+      + generatedFiles.keys.sorted()
+  }
+
+  /// The paths of its links and rendered files.
+  var paths: Set<String> { Set(links.keys).union(manifest.host.madeFiles) }
+
+  /// Returns the content of one of its files or secrets, or `nil` if that cannot be read.
+  func readFile(at path: String, in tree: NodeTree) -> [UInt8]? {
+    tree.readIfPossible(NodePaths.stored(path, in: id), limit: UnitText.limit)
+  }
+
+  /// Returns the value of a secret, or `nil` if the release does not store it.
+  func readSecret(at path: String, in tree: NodeTree) throws(InstallerError) -> [UInt8]? {
+    try tree.read(NodePaths.stored(path, in: id), limit: SecretDirectory.fileSizeLimit)
+  }
+
+  /// Returns the recipe of a rendered file, or `nil` if it is missing or invalid.
+  func readRecipe(for path: String, in tree: NodeTree) throws(InstallerError) -> FileRecipe? {
+    let bytes = try tree.read(NodePaths.stored(FileRecipe.path(of: path), in: id), limit: FileRecipe.limit)
+    return bytes.flatMap { FileRecipe(reading: $0) }
+  }
+
+  /// Returns a reader for the stored file lists of its trees.
+  func trees(in tree: NodeTree) -> OpenTrees {
+    OpenTrees { [id] digest throws(InstallerError) in
+      try tree.read(NodePaths.list(digest, in: id), limit: TreeList.indexLimit)
+    }
+  }
+
+  /// Returns the path at which a stored file is installed. This is the inverse of `NodePaths.stored`.
+  func path(ofStored storedPath: String) -> String? {
+    for directory in ["", NodePaths.unitDirectory] {
+      if let rest = storedPath.removingPrefix(NodePaths.stored(directory, in: id)) { return directory + rest }
+    }
+    return nil
+  }
+
+  /// Returns the directories that systemd creates for the release.
+  func dataDirectories(in tree: NodeTree) -> [DataDirectory] {
+    DataDirectory.all(of: manifest) { readFile(at: $0, in: tree) }
+  }
+
+  /// Returns the sorted absolute paths of the directories that its services write to.
+  func dataDirectoryPaths(in tree: NodeTree) -> [String] {
+    DataDirectory.paths(of: manifest) { readFile(at: $0, in: tree) }
+  }
+}
+
+extension BundleManifest {
+  /// Returns the paths that get a link: the given ones of its trees, and those of the files that are not behind them.
+  func linkedPaths(beside treeLinks: [String]) -> [String] {
+    let paths = files.filter { $0.tree == nil }.map { $0.path }
+    guard !treeLinks.isEmpty else { return paths }
+    let links = Set(treeLinks)
+    return paths.filter { !NodePaths.ancestors(of: $0).contains(where: links.contains) } + treeLinks
+  }
+}
