@@ -1,5 +1,5 @@
-internal import FleetAccess
 internal import Diagnostics
+internal import FleetAccess
 package import FleetModel
 package import Host
 internal import Pipeline

@@ -1,5 +1,5 @@
-internal import FleetAccess
 internal import Diagnostics
+internal import FleetAccess
 package import FleetModel
 internal import Host
 internal import NodeConnections

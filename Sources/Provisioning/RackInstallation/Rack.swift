@@ -1,7 +1,7 @@
 internal import Building
-internal import FleetAccess
 internal import Diagnostics
 internal import Encodings
+internal import FleetAccess
 internal import FleetModel
 internal import Host
 internal import MachineInstallation

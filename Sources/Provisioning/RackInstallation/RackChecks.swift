@@ -1,13 +1,13 @@
-internal import FleetAccess
-internal import Power
 internal import Building
 internal import Deployment
 internal import Diagnostics
+internal import FleetAccess
 internal import FleetModel
 internal import Host
 internal import MachineInstallation
 internal import NetbootEmission
 internal import NetbootPublishing
+internal import Power
 
 /// All that can be known to fail before a machine is switched.
 extension Rack {

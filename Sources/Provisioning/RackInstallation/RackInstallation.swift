@@ -1,8 +1,8 @@
 internal import Building
-internal import FleetAccess
 public import Diagnostics
 public import DiskGuard
 internal import Encodings
+internal import FleetAccess
 public import FleetModel
 internal import Host
 internal import MachineInstallation

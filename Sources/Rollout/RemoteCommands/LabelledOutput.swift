@@ -1,3 +1,4 @@
+internal import FleetAccess
 internal import Host
 internal import Synchronization
 

@@ -1,3 +1,5 @@
+internal import FleetAccess
+
 /// Splits output that arrives in chunks into lines.
 struct LineBuffer {
   /// A line that grows beyond this many bytes is returned in parts.

@@ -1,8 +1,8 @@
-internal import FleetAccess
-internal import RemoteCommands
 internal import Diagnostics
+internal import FleetAccess
 internal import FleetModel
 internal import Pipeline
+internal import RemoteCommands
 
 extension Session {
   /// Works with the chosen nodes of all fleets at once. Errors that keep it from one of them join the result.

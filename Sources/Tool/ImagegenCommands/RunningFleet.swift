@@ -1,8 +1,8 @@
 internal import Building
 internal import CommandLineKit
-internal import FleetAccess
 internal import DiagnosticRendering
 internal import Diagnostics
+internal import FleetAccess
 internal import FleetModel
 internal import Host
 internal import Pipeline

@@ -1,8 +1,8 @@
-internal import FleetAccess
 internal import Diagnostics
 internal import Digests
 internal import DiskGuard
 internal import Encodings
+internal import FleetAccess
 internal import FleetModel
 internal import Host
 internal import NodeConnections

@@ -1,7 +1,7 @@
-internal import FleetAccess
-internal import Encodings
 internal import Bundles
 internal import Diagnostics
+internal import Encodings
+internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 internal import NodeUnits

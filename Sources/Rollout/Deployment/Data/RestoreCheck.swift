@@ -1,6 +1,6 @@
-internal import FleetAccess
 internal import Bundles
 internal import Diagnostics
+internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning

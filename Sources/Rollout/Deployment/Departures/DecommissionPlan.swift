@@ -1,6 +1,6 @@
-public import FleetAccess
 public import Diagnostics
 public import Encodings
+public import FleetAccess
 
 /// A plan that ends a node's part in its fleet.
 public protocol DecommissionPlan: Sendable {

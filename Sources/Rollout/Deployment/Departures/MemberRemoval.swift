@@ -1,7 +1,7 @@
-public import FleetAccess
 internal import Bundles
 public import Diagnostics
 public import Encodings
+public import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning

@@ -1,4 +1,5 @@
 internal import Digests
+internal import FleetAccess
 internal import FleetModel
 internal import Host
 internal import NodeConnections

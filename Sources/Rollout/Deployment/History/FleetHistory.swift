@@ -1,10 +1,10 @@
-public import FleetAccess
+internal import Bundles
 public import Diagnostics
 public import Encodings
+public import FleetAccess
 public import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
-internal import Bundles
 
 /// The merged deployment histories of a fleet's nodes.
 public struct FleetHistory: Sendable {

@@ -1,5 +1,5 @@
-public import FleetAccess
 internal import Diagnostics
+public import FleetAccess
 internal import FleetModel
 internal import Host
 internal import NodeConnections

@@ -1,5 +1,5 @@
-internal import FleetAccess
 internal import Bundles
+internal import FleetAccess
 internal import NodeConnections
 
 /// One part of a node's update, such as its switch or its reboot.

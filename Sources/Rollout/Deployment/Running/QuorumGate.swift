@@ -1,5 +1,5 @@
-internal import FleetAccess
 internal import Diagnostics
+internal import FleetAccess
 internal import FleetModel
 internal import Host
 internal import RolloutPlanning

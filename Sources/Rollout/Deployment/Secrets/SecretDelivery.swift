@@ -1,6 +1,6 @@
-internal import FleetAccess
 internal import Diagnostics
 internal import Encodings
+internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning

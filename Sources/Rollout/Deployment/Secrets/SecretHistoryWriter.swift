@@ -1,5 +1,5 @@
-internal import FleetAccess
 internal import Diagnostics
+internal import FleetAccess
 internal import NodeConnections
 
 /// Updates the history that a node keeps of its secrets.

@@ -1,6 +1,6 @@
-public import FleetAccess
 public import Diagnostics
 public import Encodings
+public import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 internal import SecretGeneration

@@ -1,5 +1,5 @@
-internal import FleetAccess
 internal import Bundles
+internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 

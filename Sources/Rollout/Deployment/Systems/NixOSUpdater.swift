@@ -1,5 +1,5 @@
-internal import FleetAccess
 internal import Bundles
+internal import FleetAccess
 internal import NodeConnections
 
 /// Activates or boots a NixOS system, and makes it the default once it is confirmed.

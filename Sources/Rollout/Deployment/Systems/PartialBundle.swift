@@ -1,7 +1,7 @@
-internal import FleetAccess
 internal import BundleEmission
 internal import Bundles
 internal import Digests
+internal import FleetAccess
 internal import Host
 internal import NodeConnections
 

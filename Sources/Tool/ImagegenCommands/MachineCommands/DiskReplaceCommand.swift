@@ -1,9 +1,9 @@
-internal import FleetAccess
 internal import CommandLineKit
-internal import DiskRepair
 internal import DiagnosticRendering
 internal import Diagnostics
+internal import DiskRepair
 internal import Encodings
+internal import FleetAccess
 internal import Pipeline
 
 /// `imagegen disk replace` adds a new disk to the RAID arrays of a running node.

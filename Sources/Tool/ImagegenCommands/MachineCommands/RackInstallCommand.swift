@@ -1,10 +1,10 @@
-internal import FleetAccess
 internal import Building
 internal import CommandLineKit
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import DiskGuard
 internal import Encodings
+internal import FleetAccess
 internal import FleetModel
 internal import Host
 internal import NetbootPublishing

@@ -1,7 +1,7 @@
 internal import CommandLineKit
-internal import FleetAccess
 internal import Deployment
 internal import Diagnostics
+internal import FleetAccess
 internal import FleetModel
 internal import Pipeline
 internal import Profiles

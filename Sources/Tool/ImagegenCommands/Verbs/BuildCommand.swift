@@ -1,8 +1,8 @@
-internal import FleetAccess
 internal import Building
 internal import CommandLineKit
 internal import DiagnosticRendering
 internal import Diagnostics
+internal import FleetAccess
 internal import FleetModel
 internal import Pipeline
 internal import Profiles

@@ -1,12 +1,12 @@
-internal import FleetAccess
 internal import CommandLineKit
-internal import RemoteCommands
 internal import DiagnosticRendering
 internal import Diagnostics
+internal import FleetAccess
 internal import FleetModel
 internal import Labs
 internal import Pipeline
 internal import Profiles
+internal import RemoteCommands
 
 /// `imagegen exec`: a command as a service, on one running node.
 enum ExecCommand {

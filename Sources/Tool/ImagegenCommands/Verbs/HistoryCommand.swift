@@ -1,9 +1,9 @@
-internal import FleetAccess
 internal import CommandLineKit
 internal import Deployment
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
+internal import FleetAccess
 internal import Pipeline
 internal import Profiles
 

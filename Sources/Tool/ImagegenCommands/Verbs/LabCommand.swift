@@ -1,16 +1,16 @@
 internal import Building
 internal import CommandLineKit
-internal import RemoteCommands
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
-internal import Labs
 internal import FleetModel
 internal import Host
+internal import Labs
 internal import NodeConnections
 internal import Pipeline
 internal import Power
 internal import Profiles
+internal import RemoteCommands
 
 /// `imagegen lab`, with all verbs but `up`.
 enum LabCommand {

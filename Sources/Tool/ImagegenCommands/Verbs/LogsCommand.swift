@@ -1,10 +1,10 @@
-internal import FleetAccess
 internal import CommandLineKit
-internal import RemoteCommands
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
+internal import FleetAccess
 internal import Pipeline
+internal import RemoteCommands
 internal import Synchronization
 
 /// `imagegen logs`: the journals of running nodes.

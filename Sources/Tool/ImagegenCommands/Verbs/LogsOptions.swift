@@ -1,9 +1,9 @@
 internal import CommandLineKit
-internal import RemoteCommands
 internal import Diagnostics
 internal import FleetModel
 internal import Pipeline
 internal import Profiles
+internal import RemoteCommands
 
 /// The arguments of `logs`.
 struct LogsOptions {

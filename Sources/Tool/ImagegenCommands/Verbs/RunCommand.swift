@@ -1,12 +1,12 @@
-internal import FleetAccess
 internal import CommandLineKit
-internal import RemoteCommands
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
+internal import FleetAccess
 internal import Host
 internal import Pipeline
 internal import Profiles
+internal import RemoteCommands
 
 /// `imagegen run`: a task of a service, or a command, on running nodes.
 enum RunCommand {

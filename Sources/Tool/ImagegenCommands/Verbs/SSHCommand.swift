@@ -1,10 +1,10 @@
-internal import FleetAccess
-internal import RemoteCommands
 internal import CommandLineKit
 internal import DiagnosticRendering
 internal import Diagnostics
+internal import FleetAccess
 internal import Pipeline
 internal import Profiles
+internal import RemoteCommands
 
 /// `imagegen ssh`: a shell or a command on one running node.
 enum SSHCommand {

@@ -1,6 +1,6 @@
-internal import FleetAccess
 internal import CommandLineKit
 internal import Diagnostics
+internal import FleetAccess
 internal import FleetModel
 internal import Pipeline
 internal import SecretKeeping

@@ -1,10 +1,10 @@
-internal import FleetAccess
 internal import CommandLineKit
-internal import FleetStatus
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
+internal import FleetAccess
 internal import FleetModel
+internal import FleetStatus
 internal import Host
 internal import Pipeline
 internal import Profiles

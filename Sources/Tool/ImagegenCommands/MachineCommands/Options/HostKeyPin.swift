@@ -1,7 +1,7 @@
 internal import CommandLineKit
-internal import FleetAccess
 internal import Deployment
 internal import Diagnostics
+internal import FleetAccess
 
 /// The fingerprint of a node's SSH host key that the operator has confirmed.
 struct HostKeyPin {

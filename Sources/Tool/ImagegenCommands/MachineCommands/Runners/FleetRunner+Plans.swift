@@ -1,6 +1,6 @@
-internal import FleetAccess
 internal import Deployment
 internal import Diagnostics
+internal import FleetAccess
 
 /// The plans that are executed at once, without the steps of a rollout.
 extension FleetRunner {

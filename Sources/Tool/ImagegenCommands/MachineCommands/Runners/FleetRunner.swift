@@ -1,7 +1,7 @@
-internal import FleetAccess
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
+internal import FleetAccess
 internal import FleetModel
 internal import Host
 internal import Pipeline

@@ -1,9 +1,9 @@
-internal import FleetAccess
 internal import Deployment
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import DiskGuard
 internal import Encodings
+internal import FleetAccess
 internal import FleetModel
 internal import Host
 internal import NetbootPublishing

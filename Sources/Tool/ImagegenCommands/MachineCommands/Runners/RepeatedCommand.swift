@@ -1,5 +1,5 @@
-internal import FleetAccess
 internal import Diagnostics
+internal import FleetAccess
 
 /// The command line that makes the same plan again. Messages offer it, always in its current spelling.
 struct RepeatedCommand {

@@ -1,5 +1,5 @@
-internal import FleetAccess
 internal import Deployment
+internal import FleetAccess
 internal import Pipeline
 
 /// A command that changes running nodes step by step. `RolloutRunner` executes it.

@@ -1,8 +1,8 @@
 internal import Building
-internal import FleetAccess
 internal import Deployment
 internal import DiagnosticRendering
 internal import Diagnostics
+internal import FleetAccess
 internal import FleetModel
 internal import Host
 internal import Pipeline

@@ -1,0 +1,3 @@
+extension UInt8 {
+  package static let newline: UInt8 = .init(ascii: "\n")
+}
