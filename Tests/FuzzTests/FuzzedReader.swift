@@ -21,19 +21,19 @@ enum FuzzedReader: String, CaseIterable {
     case .messages: FuzzedMessages.check(bytes)
     case .table: FuzzedTable.check(bytes)
     case .units: FuzzedUnits.check(bytes)
-    case .accounts: _ = Accounts(passwd: bytes, group: bytes).owner("demo")
+    case .accounts: _ = Accounts(passwd: bytes, group: bytes).owner(named: "demo")
     case .archive: Self.archive(bytes)
     case .certificate:
-      for der in [bytes, PEM.firstCertificate(bytes) ?? PEM.firstKey(bytes) ?? []] {
-        _ = CertificateWindow(der: der)
+      for der in [bytes, PEM.firstCertificate(in: bytes) ?? PEM.firstPrivateKey(in: bytes) ?? []] {
+        _ = CertificateValidity(der: der)
         guard let content = CertificateContent(der: der) else { continue }
-        _ = content.isFor("a.example") || content.serves("client") || content.isSigned(by: content)
-        _ = content.isPair(of: bytes)
+        _ = content.covers("a.example") || content.allowsUsage("client") || content.isIssued(by: content)
+        _ = content.matches(privateKey: bytes)
       }
-    case .cluster: _ = try? ClusterFacts(reading: bytes)
+    case .cluster: _ = try? ClusterConfiguration(reading: bytes)
     case .dns: Self.answer(bytes)
     case .elf:
-      _ = try? ElfFile { offset, count in
+      _ = try? ELFFile { offset, count in
         guard offset >= 0, count >= 0, offset <= bytes.count, count <= bytes.count - offset else {
           return nil
         }
@@ -73,13 +73,15 @@ enum FuzzedReader: String, CaseIterable {
       _ = try? recipe.content(replacing: bytes) { _ in Array(bytes.suffix(40)) }
     case .response:
       var reader = ResponseReader()
-      guard case .status(let status, let body, _) = reader.take(bytes[...]) ?? reader.answerAtEnd else {
+      guard case .status(let status, let body, _) = reader.consume(bytes[...]) ?? reader.responseAtEndOfStream
+      else {
         return
       }
       precondition(!(100..<200).contains(status) && body.count < bytes.count, "an answer has a header")
-      _ = ProbeAnswer.difference(body, [(key: "status", value: "ok")], nil)
+      _ = ByteMatcher.mismatch(in: body, expectedFields: [(key: "status", value: "ok")], expectedText: nil)
       precondition(
-        WebClient.words(body)?.utf8.allSatisfy { (32...126).contains($0) } ?? true, "words fit on a line")
+        WebClient.printableExcerpt(of: body)?.utf8.allSatisfy { (32...126).contains($0) } ?? true,
+        "words fit on a line")
     case .unitText: Self.unitText(bytes)
     case .zstd: Self.frame(bytes)
     }
@@ -106,7 +108,9 @@ enum FuzzedReader: String, CaseIterable {
     let rest = Array(bytes.dropFirst())
     let head: [UInt8] = [0, 7, 0x81, 0x80, 0, 1, 0, first, 0, 0, 0, 0]
     let answer = first & 1 == 0 ? rest : head + query[12...] + rest
-    for kind in [NameQuestion.Kind.address, .service] { _ = NameQuestion.read(answer, query, kind) }
+    for kind in [DNSQuery.RecordType.address, .service] {
+      _ = DNSQuery.parseResponse(answer, to: query, type: kind)
+    }
   }
 
   /// What a crash left: recovery ends, and leaves nothing to recover.
@@ -116,8 +120,8 @@ enum FuzzedReader: String, CaseIterable {
     calls.put(NodePaths.current, .link("sets/a"))
     calls.put(NodePaths.sequenceFloor, .file([49, 10]))
     let tree = NodeTree(calls: calls, root: calls.openNamed("/", isFolder: true))
-    guard (try? Recovery.run(tree)) != nil else { return }
-    precondition((try? Recovery.run(tree)) == .nothing, "nothing is left to recover")
+    guard (try? Recovery.run(in: tree)) != nil else { return }
+    precondition((try? Recovery.run(in: tree)) == .noTransaction, "nothing is left to recover")
   }
 
   /// Files of a node, each behind a line with its path, links as `#=> PATH TARGET`: every question that is asked of one.
@@ -149,7 +153,7 @@ enum FuzzedReader: String, CaseIterable {
       _ = UnitText.isName(value)
       _ = CommandChecks.variableNames(in: value)
     }
-    _ = FileChecks.hasPlaceholder(bytes)
+    _ = FileChecks.hasPlaceholder(in: bytes)
     var manifest = FuzzedBundle.draft.manifest
     manifest.units = [.init(name: "a@.service", isEnabled: true, instances: ["x"], live: nil, ready: nil)]
     for path in UnitText.enabled(manifest, [NodePaths.unitDirectory + "a@.service": bytes]).keys {

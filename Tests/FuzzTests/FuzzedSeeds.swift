@@ -63,10 +63,11 @@ extension FuzzedReader {
       let calls = MemoryNode()
       calls.put("etc/imagegen/x", .file([]))
       let log = TransactionLog(.init(calls: calls, root: calls.openNamed("/", isFolder: true)))
-      let kept = ReleaseTransaction.keptSuffix
+      let kept = ReleaseTransaction.setAsideSuffix
       try? log.begin([
-        .begin(old: "a", new: "b", stages: true), .made("opt/x"), .kept("etc/x", as: "etc/x" + kept),
-        .kept("etc/y", as: "etc/y" + kept + ".1"),
+        .begin(oldID: "a", newID: "b", stagesRelease: true), .createDirectory("opt/x"),
+        .rename("etc/x", to: "etc/x" + kept),
+        .rename("etc/y", to: "etc/y" + kept + ".1"),
       ])
       guard case .file(let bytes)? = calls.entries[NodePaths.transactionLog] else { return [] }
       return [bytes]

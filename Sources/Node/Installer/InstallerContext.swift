@@ -8,7 +8,7 @@ final class InstallerContext {
   let options: GlobalOptions
   let console: Console
   let serviceManager: ServiceManager
-  let digests: FileDigests = .init()
+  let digests: FileDigestCache = .init()
 
   init(tree: NodeTree, options: GlobalOptions, console: Console) {
     self.tree = tree

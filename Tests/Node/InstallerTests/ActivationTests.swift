@@ -239,7 +239,7 @@ import Testing
       let root = calls.openNamed(demo.root, isFolder: true)
       defer { _ = calls.close(root) }
       try TransactionLog(NodeTree(calls: calls, root: root)).begin([
-        .begin(old: demo.digests[0], new: demo.digests[1], stages: true)
+        .begin(oldID: demo.digests[0], newID: demo.digests[1], stagesRelease: true)
       ])
       for isBusy in [true, false] {
         let calls = LabCalls()

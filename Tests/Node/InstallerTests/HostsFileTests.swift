@@ -13,7 +13,7 @@ import Testing
     "127.0.0.1\tlocalhost api.internal\n127.0.1.1 n1.example.org n1\n10.9.9.9 printer # upstairs\n"
 
   private func merged(_ text: String, _ names: String = names) -> String {
-    String(decoding: HostsText(Array(text.utf8)).text(with: Array(names.utf8)), as: UTF8.self)
+    String(decoding: HostsText(Array(text.utf8)).merged(with: Array(names.utf8)), as: UTF8.self)
   }
 
   private func read(_ demo: Demo) throws -> String {
@@ -60,7 +60,7 @@ import Testing
     let once = merged(text)
     #expect(merged(once) == once && merged(once, "") == text)
     #expect(merged(merged(text, "10.1.1.1 n2 printer\n")) == once)
-    let pairs = HostsText.pairs(in: Array(once.utf8))
+    let pairs = HostsText.addressNamePairs(in: Array(once.utf8))
     #expect(pairs.filter { $0.hasSuffix(" n1") } == ["10.0.0.1 n1"])
     #expect(pairs.filter { $0.hasSuffix(" n2") && !$0.contains(":") } == ["10.0.0.2 n2"])
   }

@@ -224,7 +224,7 @@ import Testing
       let root = calls.openNamed(demo.root, isFolder: true)
       defer { _ = calls.close(root) }
       let log = TransactionLog(NodeTree(calls: calls, root: root))
-      try log.begin([.begin(old: demo.digests[0], new: demo.digests[1], stages: true)])
+      try log.begin([.begin(oldID: demo.digests[0], newID: demo.digests[1], stagesRelease: true)])
       for folder in [NodePaths.set(demo.digests[1]), NodePaths.release(demo.digests[1])] {
         try HostFile.makeDirectories(demo.root + "/" + folder, mode: 0o755)
       }
@@ -329,7 +329,7 @@ import Testing
     ("a:x:7:8::/:/x\na:x:1:1::/:/x\n", "", "a", 7, 8), ("a:x:7:8::/:/x", "#a:x:1:\n", "a", 7, 8),
     ("a:x:-7:8::/:/x\n", "", "a", -1, -1), ("a:x:7:8::/\n", "", "a", -1, -1), ("", "", "root", 0, 0),
   ]) func accountsAreRead(passwd: String, group: String, name: String, user: Int, number: Int) {
-    let owner = Accounts(passwd: Array(passwd.utf8), group: Array(group.utf8)).owner(name)
+    let owner = Accounts(passwd: Array(passwd.utf8), group: Array(group.utf8)).owner(named: name)
     #expect(owner.map { Int($0.user) } ?? -1 == user && owner.map { Int($0.group) } ?? -1 == number)
   }
 

@@ -7,13 +7,13 @@ struct WebAnswerTests {
   private static let ok = "HTTP/1.1 200 OK\r\n"
   private static let chunked = ok + "Transfer-Encoding: Chunked\r\n\r\n"
 
-  private func answer(_ text: String, inPiecesOf size: Int) -> WebClient.Answer {
+  private func answer(_ text: String, inPiecesOf size: Int) -> WebClient.Response {
     let bytes = Array(text.utf8)
     var reader = ResponseReader()
     for start in stride(from: 0, to: bytes.count, by: size) {
-      if let answer = reader.take(bytes[start..<min(bytes.count, start + size)]) { return answer }
+      if let answer = reader.consume(bytes[start..<min(bytes.count, start + size)]) { return answer }
     }
-    return reader.answerAtEnd
+    return reader.responseAtEndOfStream
   }
 
   @Test(arguments: [
@@ -33,7 +33,8 @@ struct WebAnswerTests {
   func `no beginning of an answer is taken for all of it`(text: String) {
     for count in 0..<text.utf8.count {
       #expect(
-        answer(String(decoding: text.utf8.prefix(count), as: UTF8.self), inPiecesOf: 7) == .failure(.cut))
+        answer(String(decoding: text.utf8.prefix(count), as: UTF8.self), inPiecesOf: 7)
+          == .failure(.connectionClosed))
     }
   }
 
@@ -62,6 +63,7 @@ struct WebAnswerTests {
   func `a header that is not one line is not sent`(name: String, value: String) {
     let request = WebRequest(url: "http://127.0.0.1/", headers: [(name, value)])
     #expect(
-      WebClient(calls: LabCalls()).send(request, seconds: 1) == .failure(.other("invalid header \(name)")))
+      WebClient(calls: LabCalls()).send(request, timeoutSeconds: 1)
+        == .failure(.other("invalid header \(name)")))
   }
 }

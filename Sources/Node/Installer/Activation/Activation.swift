@@ -42,7 +42,7 @@ struct Activation {
   ) throws(InstallerError) {
     guard let restored else { return try removeUnits(of: abandoned) }
     let restarts = ignoringIOErrors { () throws(InstallerError) in
-      try OverwrittenLines(tree: tree).takeBack(for: restored)
+      try OverwrittenLines(tree: tree).scheduleRestore(for: restored)
     }
     if let restarts, !restarts.isEmpty { unsettled.add(restarts: restarts) }
     let plan = UnitPlan(

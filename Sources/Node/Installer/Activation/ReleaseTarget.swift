@@ -29,7 +29,7 @@ enum ReleaseTarget {
     if try tree.find(path) != nil, try tree.read(path, limit: UnitText.limit) == Array(text.utf8) {
       return .unchanged
     }
-    try LoadedUnits(tree: tree).forget()
+    try LoadedUnits(tree: tree).invalidate()
     return try tree.writeVolatile(text, to: path) ? .written : .unused
   }
 }

@@ -26,7 +26,7 @@ struct ServiceFiles {
   func updateDataOwners(isRollback: Bool) throws(InstallerError) {
     guard context.isRunningSystem else { return }
     var directories = try DataDirectories(tree, active: nil)
-    try directories.follow(release, context.serviceManager, isRollback: isRollback)
+    try directories.updateOwners(for: release, using: context.serviceManager, isRollback: isRollback)
   }
 
   /// Renders the files that the given units read, and those that no unit reads.
@@ -37,7 +37,9 @@ struct ServiceFiles {
     let table = UnitTable(release.manifest.units)
     for path in release.manifest.host.madeFiles {
       let readers = table.readers(of: FileRecipe.path(of: path))
-      guard readers.isEmpty || units.contains(where: { readers.contains($0.row.name) }) else { continue }
+      guard readers.isEmpty || units.contains(where: { readers.contains($0.definition.name) }) else {
+        continue
+      }
       do throws(InstallerError) {
         try RenderedFiles(tree: tree, release: release).render([path], isFinal: readers.isEmpty)
       } catch {

@@ -18,7 +18,7 @@ struct SystemSettings {
     let newFiles = new?.confinementFiles ?? []
     guard oldFiles != newFiles || (old === new && !newFiles.isEmpty) else { return }
     do throws(InstallerError) {
-      try context.confinement.reload(isStrict: !isRollback)
+      try context.confinement.reloadProfiles(includingBroken: !isRollback)
     } catch {
       guard isRollback else { throw error }
       context.console.log(.warning, error.message)
@@ -31,7 +31,7 @@ struct SystemSettings {
     if units.contains(HostChanges.sshUnit) { try context.serviceManager.reloadSSH() }
     do throws(InstallerError) {
       try saveAndRestoreKernelValues()
-      try context.findPackageManager()?.claim(for: new?.manifest)
+      try context.findPackageManager()?.markPackagesAsManual(for: new?.manifest)
     } catch {
       // These steps take room, and a full disk must not prevent a rollback.
       guard isRollback else { throw error }
@@ -40,7 +40,7 @@ struct SystemSettings {
     // Files of the host that were read after the release's may have set other values at the boot.
     let hasChanged = units.contains(HostChanges.kernelUnit) || old?.generatedFiles != new?.generatedFiles
     guard hasChanged, new?.links[HostChanges.kernelSettings] != nil else { return }
-    if let cause = kernel.apply(HostChanges.kernelSettings) {
+    if let cause = kernel.applyFile(at: HostChanges.kernelSettings) {
       throw InstallerError(.rolledBack, "the kernel refuses a setting: \(cause)")
     }
   }
@@ -49,8 +49,8 @@ struct SystemSettings {
   private func saveAndRestoreKernelValues() throws(InstallerError) {
     let oldKeys = old?.manifest.kernelSettings ?? []
     let newKeys = new?.manifest.kernelSettings ?? []
-    try kernel.note(newKeys.filter { !oldKeys.contains($0) })
-    if let cause = try kernel.restore(allBut: newKeys, former: oldKeys) {
+    try kernel.saveCurrentValues(of: newKeys.filter { !oldKeys.contains($0) })
+    if let cause = try kernel.restoreHostValues(except: newKeys, previousKeys: oldKeys) {
       context.console.log(.warning, "the kernel refuses a former setting: \(cause)")
     }
   }

@@ -64,13 +64,15 @@ final class UnitPlan {
   /// These are all of them if they may wait for other nodes, as an old process would otherwise be taken for the new one.
   func unitsStartingTogether() -> [ReleaseUnit] {
     if isRollback || new.manifest.formsQuorum { return starting }
-    return starting.filter { unit in starting.contains { unit.follows($0) || $0.follows(unit) } }
+    return starting.filter { unit in starting.contains { unit.startsAfter($0) || $0.startsAfter(unit) } }
   }
 
   /// Returns whether a unit has a port in the old release that it does not have in the new one.
   func givesUpPort(_ unit: ReleaseUnit) -> Bool {
     (old?.manifest.ports ?? []).contains { oldPort in
-      guard UnitText.runs(unit.row, as: oldPort.unit) || unit.name == oldPort.socket else { return false }
+      guard UnitText.runs(unit.definition, as: oldPort.unit) || unit.name == oldPort.socket else {
+        return false
+      }
       return !new.manifest.ports.contains { port in
         port.number == oldPort.number && port.transport == oldPort.transport && port.unit == oldPort.unit
       }

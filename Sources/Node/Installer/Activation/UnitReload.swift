@@ -14,7 +14,7 @@ struct UnitReload {
   func run(
     removing removed: [String], of release: InstalledRelease?, keepingStopped disabled: [String] = []
   ) throws(InstallerError) {
-    _ = ignoringIOErrors { () throws(InstallerError) in try LoadedUnits(tree: context.tree).forget() }
+    _ = ignoringIOErrors { () throws(InstallerError) in try LoadedUnits(tree: context.tree).invalidate() }
     manager.prefetchStatus(of: removed)
     let returning = context.hostUnits.load().filter { removed.contains($0) && !disabled.contains($0) }
     // A unit that is not loaded has stopped already, and systemctl(1) would fail on it.

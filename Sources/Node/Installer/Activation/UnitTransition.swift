@@ -77,10 +77,10 @@ final class UnitTransition {
   /// Stops the removed units and makes systemd read the unit files, unless it has loaded the same ones already.
   private func reloadUnitFiles(isForced: Bool) throws(InstallerError) {
     let loadedUnits = LoadedUnits(tree: tree)
-    if isForced || !plan.removed.isEmpty || plan.old === new || !loadedUnits.areThose(of: new) {
+    if isForced || !plan.removed.isEmpty || plan.old === new || !loadedUnits.areUpToDate(with: new) {
       try UnitReload(context: context).run(
         removing: plan.removed, of: plan.old, keepingStopped: new.manifest.host.masks + plan.uninstalled)
-      if context.isRunningSystem { loadedUnits.note(new) }
+      if context.isRunningSystem { loadedUnits.recordReload(of: new) }
     }
     if !plan.uninstalled.isEmpty {
       _ = ignoringIOErrors { () throws(InstallerError) in try tree.remove(NodePaths.removedUnits) }
@@ -115,7 +115,7 @@ final class UnitTransition {
       activation.options.unitsToStartFirst.contains(unit.name) && manager.state(of: unit.name) == "inactive"
     }
     let later = (plan.starting + plan.reloading).filter { !early.names.contains($0.name) }
-    guard !early.isEmpty, !early.contains(where: { later.contains(where: $0.follows) }) else { return }
+    guard !early.isEmpty, !early.contains(where: { later.contains(where: $0.startsAfter) }) else { return }
     let watch = UnitWatch(
       activation: activation, release: new, units: early, reloading: [], previousUnits: [], isRollback: false)
     try manager.run(["start", "--no-block"], on: early)
@@ -133,7 +133,7 @@ final class UnitTransition {
     // systemd would restart these with the unit that they require, before their turn.
     let dependants = plan.deferred.filter { dependant in
       plan.starting.contains { unit in
-        stale.contains(unit.name) && dependant.follows(unit) && manager.state(of: unit.name) == "active"
+        stale.contains(unit.name) && dependant.startsAfter(unit) && manager.state(of: unit.name) == "active"
       }
     }
     try stop(dependants + startingTogether.filter { stale.contains($0.name) })
@@ -152,7 +152,7 @@ final class UnitTransition {
   private func resetFailures() {
     let areAllClean = plan.starting.allSatisfy { unit in
       let status = manager.status(of: unit.name)
-      return unit.role == .daemon && !unit.row.isExisting && status.state == "active"
+      return unit.role == .daemon && !unit.definition.isExisting && status.state == "active"
         && status.restartCount == 0
     }
     if !areAllClean { manager.attempt(["reset-failed"] + plan.starting.names) }

@@ -35,7 +35,9 @@ struct BundleChecks {
 
   /// Returns the contents that a partial bundle may leave out. For a whole bundle, it reads no earlier release.
   func loadOmittedBlobs() throws(InstallerError) -> KeptBlobs {
-    guard incoming.options.isPartial else { return KeptBlobs(context.tree, in: [], context.digests) }
+    guard incoming.options.isPartial else {
+      return KeptBlobs(tree: context.tree, releases: [], digests: context.digests)
+    }
     return try context.releases.loadKeptBlobs()
   }
 

@@ -24,7 +24,7 @@ final class CapacityChecks: NodeCheck {
   private func checkSpace(
     at path: String, for files: [BundleManifest.File], describedAs description: String
   ) throws(InstallerError) {
-    let space = try tree.space(at: path)
+    let space = try tree.measureSpace(at: path)
     if space.isReadOnly {
       addFinding(.mountOptions, "/\(path) is on a file system that is mounted read-only", subject: path)
     }
@@ -52,7 +52,7 @@ final class CapacityChecks: NodeCheck {
     var blocks = directoryCount + Self.metadataOverhead
     var inodes = blocks
     for file in files {
-      let canBeShared = file.tree != nil || file.size > Staging.largeSize
+      let canBeShared = file.tree != nil || file.size > ReleaseWriter.hardLinkThreshold
       let previous = canBeShared ? active?.manifest.files.first { $0.path == file.path } : nil
       if let summary = file.tree {
         // Most files of a tree are the active release's. If they are not, staging fails and leaves nothing.
@@ -71,7 +71,7 @@ final class CapacityChecks: NodeCheck {
   /// Checks that each directory for which the manifest states a size is on a large enough file system.
   private func checkFileSystemSizes() throws(InstallerError) {
     for required in manifest.spaces {
-      let total = try tree.space(at: required.path).total
+      let total = try tree.measureSpace(at: required.path).total
       guard UInt64(total) < required.bytes else { continue }
       addFinding(
         .bytes, "/\(required.path) needs \(required.bytes) bytes, but its file system has only \(total)",
@@ -95,7 +95,7 @@ final class CapacityChecks: NodeCheck {
         subject: mount.path)
     }
     // A file system keeps some of its partition for itself, but less than a tenth.
-    let total = try tree.space(at: mount.path == "/" ? "." : String(mount.path.dropFirst())).total
+    let total = try tree.measureSpace(at: mount.path == "/" ? "." : String(mount.path.dropFirst())).total
     if UInt64(total) < mount.bytes / 10 * 9 {
       addFinding(
         .diskLayout, "\(mount.path) has \(total) bytes, but the disk layout says \(mount.bytes)",

@@ -17,21 +17,23 @@ struct CertificateContent {
   /// `nil` where the bytes are no certificate.
   init?(der: [UInt8]) {
     var file = DERReader(der[...])
-    guard var outer = file.enter(0x30), var body = outer.enter(0x30) else { return nil }
-    if body.next == 0xa0 { _ = body.enter(0xa0) }
-    guard body.enter(0x02) != nil, body.enter(0x30) != nil, let issuer = body.enter(0x30),
-      body.enter(0x30) != nil, let subject = body.enter(0x30), var key = body.enter(0x30),
-      let algorithm = key.enter(0x30), let bits = key.enter(0x03)
+    guard var outer = file.readElement(tag: 0x30), var body = outer.readElement(tag: 0x30) else { return nil }
+    if body.nextTag == 0xa0 { _ = body.readElement(tag: 0xa0) }
+    guard body.readElement(tag: 0x02) != nil, body.readElement(tag: 0x30) != nil,
+      let issuer = body.readElement(tag: 0x30),
+      body.readElement(tag: 0x30) != nil, let subject = body.readElement(tag: 0x30),
+      var key = body.readElement(tag: 0x30),
+      let algorithm = key.readElement(tag: 0x30), let bits = key.readElement(tag: 0x03)
     else { return nil }
     (self.issuer, self.subject) = (Array(issuer.bytes), Array(subject.bytes))
     publicKey = Self.repeated(
       bits.bytes.dropFirst(), isEdwards: algorithm.bytes.starts(with: [6, 3, 0x2b, 0x65]))
-    for tag: UInt8 in [0x81, 0x82] where body.next == tag { _ = body.enter(tag) }
-    guard var rest = body.enter(0xa3), var extensions = rest.enter(0x30) else { return }
-    while var row = extensions.enter(0x30) {
-      guard let kind = row.enter(0x06) else { return nil }
-      if row.next == 0x01 { _ = row.enter(0x01) }
-      guard let value = row.enter(0x04) else { return nil }
+    for tag: UInt8 in [0x81, 0x82] where body.nextTag == tag { _ = body.readElement(tag: tag) }
+    guard var rest = body.readElement(tag: 0xa3), var extensions = rest.readElement(tag: 0x30) else { return }
+    while var row = extensions.readElement(tag: 0x30) {
+      guard let kind = row.readElement(tag: 0x06) else { return nil }
+      if row.nextTag == 0x01 { _ = row.readElement(tag: 0x01) }
+      guard let value = row.readElement(tag: 0x04) else { return nil }
       read(Array(kind.bytes), value)
     }
   }
@@ -41,21 +43,21 @@ struct CertificateContent {
     var value = value
     guard kind.starts(with: [0x55, 0x1d]), kind.count == 3 else { return }
     switch kind[2] {
-    case 14: subjectKey = value.enter(0x04).map { Array($0.bytes) }
+    case 14: subjectKey = value.readElement(tag: 0x04).map { Array($0.bytes) }
     case 35:
-      var content = value.enter(0x30)
-      issuerKey = content?.enter(0x80).map { Array($0.bytes) }
+      var content = value.readElement(tag: 0x30)
+      issuerKey = content?.readElement(tag: 0x80).map { Array($0.bytes) }
     case 17:
-      guard var list = value.enter(0x30) else { return }
-      while let tag = list.next, let name = list.enter(tag) {
+      guard var list = value.readElement(tag: 0x30) else { return }
+      while let tag = list.nextTag, let name = list.readElement(tag: tag) {
         if tag == 0x82 {
           names.append(BundleManifest.lowercased(String(decoding: name.bytes, as: UTF8.self)))
         }
         if tag == 0x87 { addresses.append(Array(name.bytes)) }
       }
     case 37:
-      guard var list = value.enter(0x30) else { return }
-      while let usage = list.enter(0x06) { usages.append(Array(usage.bytes)) }
+      guard var list = value.readElement(tag: 0x30) else { return }
+      while let usage = list.readElement(tag: 0x06) { usages.append(Array(usage.bytes)) }
     default: break
     }
   }
@@ -64,18 +66,22 @@ struct CertificateContent {
   private static func repeated(_ key: ArraySlice<UInt8>, isEdwards: Bool) -> [UInt8] {
     guard !isEdwards else { return [] }
     var reader = DERReader(key)
-    if key.first == 0x30, var numbers = reader.enter(0x30), let modulus = numbers.enter(0x02) {
+    if key.first == 0x30, var numbers = reader.readElement(tag: 0x30),
+      let modulus = numbers.readElement(tag: 0x02)
+    {
       return Array(modulus.bytes)
     }
     return Array(key)
   }
 
   /// Whether it is for a DNS name or an address.
-  func isFor(_ name: String) -> Bool {
+  func covers(_ name: String) -> Bool {
     let parts = name.utf8.split(separator: 46, omittingEmptySubsequences: false)
     let numbers = parts.compactMap { UInt8(String(decoding: Array($0), as: UTF8.self)) }
     if parts.count == 4, numbers.count == 4 { return addresses.contains(numbers) }
-    if name.utf8.contains(58) { return MachineAddresses.groups(name).map { addresses.contains($0) } ?? false }
+    if name.utf8.contains(58) {
+      return MachineAddresses.parseIPv6(name).map { addresses.contains($0) } ?? false
+    }
     let name = BundleManifest.lowercased(name)
     if names.contains(name) { return true }
     // A star is the whole first label (RFC 6125, 6.4.3).
@@ -84,17 +90,17 @@ struct CertificateContent {
   }
 
   /// Whether it may be used so, `server` or `client`; one that names no usage may be used for all.
-  func serves(_ usage: String) -> Bool {
+  func allowsUsage(_ usage: String) -> Bool {
     usages.isEmpty || usages.contains([0x2b, 6, 1, 5, 5, 7, 3, usage == "client" ? 2 : 1])
   }
 
   /// Whether an authority's certificate is the one that this names as its signer's.
-  func isSigned(by authority: CertificateContent) -> Bool {
+  func isIssued(by authority: CertificateContent) -> Bool {
     guard issuer == authority.subject else { return false }
     guard let issuerKey, let key = authority.subjectKey else { return true }
     return issuerKey == key
   }
 
   /// Whether a private key, in DER, is this certificate's; true where the key does not tell.
-  func isPair(of key: [UInt8]) -> Bool { ProbeAnswer.contains(key, publicKey) }
+  func matches(privateKey key: [UInt8]) -> Bool { ByteMatcher.contains(key, subsequence: publicKey) }
 }

@@ -9,8 +9,10 @@ final class DataOwnerCheck: NodeCheck {
     let record = try DataDirectories(tree, active: active, adopted: inspection.options.claimableDirectories)
     let accounts = try Accounts(tree)
     for directory in directories {
-      guard let status = try record.endangered(directory, by: manifest, accounts) else { continue }
-      let owner = accounts.name(of: status.owner) ?? "\(status.owner)"
+      guard let status = try record.statusIfEndangered(directory, by: manifest, accounts: accounts) else {
+        continue
+      }
+      let owner = accounts.name(ofUser: status.owner) ?? "\(status.owner)"
       let mode = String(status.mode, radix: 8)
       let newOwner = directory.user ?? "a dynamic user"
       let newMode = String(directory.mode ?? status.mode, radix: 8)

@@ -20,11 +20,12 @@ final class FeatureChecks: NodeCheck {
   /// Checks that each user and file owner exists, unless the release creates it.
   private func checkAccounts() throws(InstallerError) {
     let accounts = try Accounts(tree)
-    for user in manifest.users where !user.isMade && accounts.owner(user.name) == nil {
+    for user in manifest.users where !user.isMade && accounts.owner(named: user.name) == nil {
       addFinding(.account, "no user named '\(user.name)'", subject: user.name, help: "create this user")
     }
     let createdUsers = Set(manifest.users.filter { $0.isMade }.map { $0.name })
-    for file in manifest.files where accounts.owner(file.owner) == nil && !createdUsers.contains(file.owner) {
+    for file in manifest.files
+    where accounts.owner(named: file.owner) == nil && !createdUsers.contains(file.owner) {
       addFinding(.account, "no user named '\(file.owner)'", subject: file.path)
     }
   }

@@ -41,13 +41,14 @@ final class FileChecks: NodeCheck {
         continue
       }
       if status.kind == .link, try tree.link(path) == NodePaths.linkTarget(for: path) { continue }
-      if status.kind == .directory, !manifest.host.madeFiles.contains(path), try replaced.canGo(path) {
+      if status.kind == .directory, !manifest.host.madeFiles.contains(path), try replaced.isReplaceable(path)
+      {
         continue
       }
       if path == HostsFile.path, status.kind == .file {
         // With the manifest alone nobody knows.
         guard let text = inspection.texts[path] else { continue }
-        if let line = try HostsFile(tree: tree).contradiction(of: text, after: active) {
+        if let line = try HostsFile(tree: tree).firstLine(contradicting: text, after: active) {
           addFinding(
             .foreignFile, "this line gives a name of the release another address: \(line)", subject: path,
             help: "remove the line, or use --skip ND040 to make it a comment")
@@ -56,7 +57,7 @@ final class FileChecks: NodeCheck {
       }
       if try !manifest.repeatsMask(at: path, in: tree) { foreign.append(path) }
     }
-    let pristine = context.findPackageManager()?.pristine(foreign) ?? []
+    let pristine = context.findPackageManager()?.findPristineFiles(among: foreign) ?? []
     for path in foreign where !pristine.contains(path) {
       addFinding(
         .foreignFile, "a file that does not come from a bundle is in the way", subject: path,
@@ -65,11 +66,11 @@ final class FileChecks: NodeCheck {
           : "remove the file, or use --skip ND040 to set it aside")
     }
     for (path, text) in inspection.texts.sorted(by: { $0.key < $1.key })
-    where !Self.isDocument(path) && Self.hasPlaceholder(text) {
+    where !Self.isDocument(path) && Self.hasPlaceholder(in: text) {
       addFinding(.missingContent, "a <PLACEHOLDER> was not filled in", subject: path)
     }
     // Those of units that are there already are edits of the active release.
-    for path in try Attestation.dropIns(tree, of: manifest) where known[path] == nil {
+    for path in try Attestation.findForeignDropIns(in: tree, for: manifest) where known[path] == nil {
       let unit = UnitSettings.unitName(ofFile: path)
       guard !(active?.manifest.units.contains { $0.name == unit } ?? false) else { continue }
       addFinding(
@@ -95,10 +96,11 @@ final class FileChecks: NodeCheck {
 
   private func drift(of release: InstalledRelease) {
     do throws(InstallerError) {
-      for difference in try Attestation(tree: tree, release: release, digests: context.digests).differences()
+      for difference in try Attestation(tree: tree, release: release, digests: context.digests)
+        .findDifferences()
       {
         addFinding(
-          .edit, difference.what, subject: difference.path,
+          .edit, difference.reason, subject: difference.path,
           help: "restore the file, or use --skip ND041 to overwrite it")
       }
     } catch {
@@ -120,11 +122,13 @@ final class FileChecks: NodeCheck {
 
   /// `<CAPITALS_WITH_UNDERSCORES>`, as people leave them to be filled in. Comments, binary files and elements with an
   /// end tag do not count.
-  static func hasPlaceholder(_ text: [UInt8]) -> Bool {
+  static func hasPlaceholder(in text: [UInt8]) -> Bool {
     guard !bracketedCapitals(in: text[...]).isEmpty, !text.contains(0) else { return false }
     var words: Set<String> = []
     for line in text.split(separator: 10)
-    where !["#", ";", "//"].contains(where: { ProbeAnswer.trimmed(line).starts(with: $0.utf8) }) {
+    where !["#", ";", "//"].contains(where: {
+      ByteMatcher.trimmingWhitespace(from: line).starts(with: $0.utf8)
+    }) {
       for word in bracketedCapitals(in: line) { words.insert(word) }
     }
     return words.contains { !$0.hasPrefix("/") && !words.contains("/" + $0) }

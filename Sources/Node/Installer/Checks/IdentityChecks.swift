@@ -19,7 +19,7 @@ final class IdentityChecks: NodeCheck {
   /// Checks that the release is no unwanted downgrade, and does not reuse the sequence number of another build.
   private func checkSequence() throws(InstallerError) {
     let sequence = manifest.sequence
-    let floor = try ReleaseTransaction.floor(tree)
+    let floor = try ReleaseTransaction.readSequenceFloor(in: tree)
     if sequence < floor {
       if inspection.options.allowedDowngrade != sequence {
         addFinding(

@@ -105,7 +105,7 @@ final class Inspection {
       let limit = file.fileClass == .configuration ? Self.configurationSizeLimit : Self.textSizeLimit
       texts[file.path] = try bundle.text(of: file, limit: limit)
     }
-    treeLinks = try TreeLinks.all(of: bundle, in: context.tree, after: active) { texts[$0] }
+    treeLinks = try TreeLinks.findPaths(for: bundle, in: context.tree, replacing: active) { texts[$0] }
   }
 
   /// Checks the command lines of the units, and that the node can load the release's programs.

@@ -30,7 +30,7 @@ final class LiveChecks: NodeCheck {
   private var stoppingPackageUnits: [String] {
     guard let active else { return [] }
     let enabled: [String: String] =
-      context.findPackageManager()?.enabling(of: manifest.host.packages) ?? [:]
+      context.findPackageManager()?.enablingLinks(of: manifest.host.packages) ?? [:]
     let staying: [String] =
       tree.readWords(in: NodePaths.hostUnits).flatMap { $0 }
       + enabled.keys.map { NodePaths.lastComponent(of: $0) }
@@ -42,7 +42,7 @@ final class LiveChecks: NodeCheck {
 
   /// Ports are free, or held by units that the bundle replaces.
   private func checkPorts() throws(InstallerError) {
-    let held = try ListeningSockets.all(tree) { transport, number in
+    let held = try ListeningSockets.find(in: tree) { transport, number in
       manifest.ports.contains { $0.number == number && $0.transport == transport }
     }
     var told = Set<String>()
@@ -60,7 +60,7 @@ final class LiveChecks: NodeCheck {
         continue
       }
       let existing: [String] = manifest.units.filter { $0.isExisting && $0.name == port.unit }.map { $0.name }
-      let owner: String? = (try? socket.unit(among: existing + stopping, tree)) ?? socket.owner
+      let owner: String? = (try? socket.findOwningUnit(among: existing + stopping, in: tree)) ?? socket.owner
       // systemd itself has the socket of a socket unit open.
       let isActivated: Bool = (active?.manifest.ports ?? []).contains { former in
         former.number == port.number && former.transport == port.transport && former.socket != nil
@@ -106,13 +106,13 @@ final class LiveChecks: NodeCheck {
   /// are asked for. Names are looked up in /etc/hosts, the node's and the bundle's, and by getent(1) otherwise: a
   /// static program cannot load what nsswitch.conf(5) names.
   private func checkPeers() throws(InstallerError) {
-    let names = NameTable(tree: tree, more: inspection.texts["etc/hosts"] ?? [])
+    let names = NameResolver(tree: tree, additionalHosts: inspection.texts["etc/hosts"] ?? [])
     // A bundle of which only the beginning is known may bring the names.
     let bringsNames = bundle == nil && manifest.files.contains { $0.path == "etc/hosts" }
     var addresses: [String: String] = [:]
     var reached = Set<String>()
     for peer in manifest.peers {
-      let address = addresses[peer.host] ?? names.addresses(peer.host).first
+      let address = addresses[peer.host] ?? names.resolve(peer.host).first
       guard let address else {
         if !bringsNames {
           addFinding(

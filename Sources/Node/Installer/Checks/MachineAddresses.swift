@@ -29,11 +29,11 @@ struct MachineAddresses {
 
   /// Whether an address, in any of the ways that it can be written in, is this machine's.
   func contains(_ address: String) -> Bool {
-    known.contains(address) || Self.groups(address).map { groups.contains($0) } ?? false
+    known.contains(address) || Self.parseIPv6(address).map { groups.contains($0) } ?? false
   }
 
   /// The 16 bytes of an address of IPv6 (RFC 4291, 2.2), without an IPv4 address in it.
-  static func groups(_ text: String) -> [UInt8]? {
+  static func parseIPv6(_ text: String) -> [UInt8]? {
     let bytes = Array(text.utf8)
     let gap = bytes.indices.dropLast().first { bytes[$0] == 58 && bytes[$0 + 1] == 58 }
     guard let gap else { return numbers(bytes[...]).flatMap { $0.count == 16 ? $0 : nil } }

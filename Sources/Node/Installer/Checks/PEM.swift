@@ -1,13 +1,13 @@
 /// Reads certificates and keys in the PEM format.
 enum PEM {
   /// The DER of the first certificate in a text.
-  static func firstCertificate(_ text: [UInt8]) -> [UInt8]? { all("CERTIFICATE", text).first }
+  static func firstCertificate(in text: [UInt8]) -> [UInt8]? { all("CERTIFICATE", text).first }
 
   /// The DER of every certificate in a text.
-  static func certificates(_ text: [UInt8]) -> [[UInt8]] { all("CERTIFICATE", text) }
+  static func certificates(in text: [UInt8]) -> [[UInt8]] { all("CERTIFICATE", text) }
 
   /// The DER of the first private key that is not encrypted.
-  static func firstKey(_ text: [UInt8]) -> [UInt8]? {
+  static func firstPrivateKey(in text: [UInt8]) -> [UInt8]? {
     for kind in ["", "EC ", "RSA "] {
       if let key = all(kind + "PRIVATE KEY", text).first { return key }
     }

@@ -11,7 +11,8 @@ final class StateAccessCheck: NodeCheck {
       try DataDirectories(tree, active: active).paths.map { "/" + $0 } + inspection.options.adoptedDirectories
     for state in manifest.host.states where !managed.contains("/" + state.path) {
       guard let place = try tree.resolved(state.path), let status = try tree.status(place),
-        let user = state.user ?? userOfPackage(state.unit), let id = accounts.owner(user)?.user, id != 0
+        let user = state.user ?? userOfPackage(state.unit), let id = accounts.owner(named: user)?.user,
+        id != 0
       else { continue }
       let isInGroup = accounts.members(ofGroup: status.group).contains(user)
       let writeBit: UInt32 = id == status.owner ? 0o200 : isInGroup ? 0o020 : 0o002

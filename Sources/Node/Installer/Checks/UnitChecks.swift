@@ -32,7 +32,7 @@ final class UnitChecks: NodeCheck {
     for path in own { ownTexts[path] = inspection.texts[path] ?? [] }
     let links = UnitText.enabled(manifest, ownTexts)
     let gone = (active?.links.keys.sorted() ?? []).filter { ownTexts[$0] == nil && links[$0] == nil }
-    return try UnitIndex(tree, texts: ownTexts, links: links, gone: Set(gone))
+    return try UnitIndex(tree, texts: ownTexts, links: links, excluding: Set(gone))
   }
 
   /// Nothing that starts with the next boot waits for itself, for systemd would leave a unit out; and nothing needs a
@@ -106,7 +106,7 @@ final class UnitChecks: NodeCheck {
           try required(name, by: path, index)
         }
       case "User":
-        if !made.contains(line.value), !line.value.isEmpty, accounts.owner(line.value) == nil,
+        if !made.contains(line.value), !line.value.isEmpty, accounts.owner(named: line.value) == nil,
           UInt32(line.value) == nil, !line.value.utf8.contains(37), !isDynamic(lines)
         {
           addFinding(.unitAccount, "user \(line.value) in User= does not exist", subject: path)
@@ -123,7 +123,7 @@ final class UnitChecks: NodeCheck {
   private func required(_ name: String, by path: String, _ index: UnitIndex) throws(InstallerError) {
     guard UnitText.isName(name), !name.utf8.contains(64), !name.utf8.contains(92) else { return }
     if manifest.units.contains(where: { $0.name == name }) { return }
-    if let unit = try index.unit(name) {
+    if let unit = try index.loadUnit(named: name) {
       if unit.isMasked {
         addFinding(
           .mask, "\(name) is required but masked", subject: path, help: "run `systemctl unmask \(name)`")

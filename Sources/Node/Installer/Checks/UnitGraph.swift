@@ -12,7 +12,7 @@ struct UnitGraph {
   init(_ index: UnitIndex, from roots: [String]) throws(InstallerError) {
     var todo = roots
     while let name = todo.popLast() {
-      guard names[name] == nil, let unit = try index.unit(name) else { continue }
+      guard names[name] == nil, let unit = try index.loadUnit(named: name) else { continue }
       names[name] = unit.name
       if unit.isMasked || units[unit.name] != nil { continue }
       names[unit.name] = unit.name

@@ -36,7 +36,7 @@ struct UnitIndex {
   /// `texts`: the release's units and drop-ins by path; `links`: what enabling them makes; `gone`: paths that the
   /// release before has and this one has not.
   init(
-    _ tree: NodeTree, texts: [String: [UInt8]], links: [String: String], gone: Set<String>
+    _ tree: NodeTree, texts: [String: [UInt8]], links: [String: String], excluding gone: Set<String>
   ) throws(InstallerError) {
     self.tree = tree
     self.texts = texts
@@ -73,7 +73,7 @@ struct UnitIndex {
   func path(of name: String) -> String? { files[name] ?? Self.template(name).flatMap { files[$0] } }
 
   /// A unit as it will be loaded; `nil` where there is none of the name.
-  func unit(_ name: String) throws(InstallerError) -> Unit? {
+  func loadUnit(named name: String) throws(InstallerError) -> Unit? {
     guard let path = path(of: name) else { return nil }
     var unit = Unit(name: name)
     var text = texts[path]

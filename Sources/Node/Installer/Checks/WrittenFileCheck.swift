@@ -6,7 +6,7 @@ internal import InstallerCalls
 final class WrittenFileCheck: NodeCheck {
   func run() throws(InstallerError) {
     guard let active else { return }
-    let writtenPaths = Set(try WrittenFiles(tree, of: active).paths)
+    let writtenPaths = Set(try WrittenFiles(in: tree, of: active).paths)
     guard !writtenPaths.isEmpty else { return }
     for path in manifest.linkedPaths(beside: []) + manifest.host.madeFiles {
       try check(path, against: writtenPaths, in: active)

@@ -113,8 +113,8 @@ indirect enum InstallerCommand {
     case .status: try StatusJob(context: context).run()
     case .attest: status = try AttestJob(context: context).run()
     case .blank(let paths):
-      var redactor = SecretRedactor(context.tree, paths: paths)
-      try redactor.copyInput(isJournal: context.options.isJSON) { context.console.writeOutput($0) }
+      var redactor = SecretRedactor(tree: context.tree, secretPaths: paths)
+      try redactor.redactStandardInput(isJournal: context.options.isJSON) { context.console.writeOutput($0) }
     case .recover(let activation):
       status = try RecoverJob(context: context, activationOptions: activation).run()
     case .collectGarbage: status = try GarbageCollectionJob(context: context).run()

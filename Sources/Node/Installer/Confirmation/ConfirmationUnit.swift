@@ -50,7 +50,7 @@ enum ConfirmationUnit {
   private static func requireRollbackSupport(of program: String, in tree: NodeTree) throws(InstallerError) {
     let help = tree.calls.run(
       ["/" + program, "--help"], input: [], outputLimit: 1 << 14, milliseconds: 10_000)
-    guard ProbeAnswer.contains(help.output, Array("--unless-confirmed".utf8)) else {
+    guard ByteMatcher.contains(help.output, subsequence: Array("--unless-confirmed".utf8)) else {
       throw InstallerError(
         .layout, "/\(program) is an older version, which cannot roll back automatically",
         help: "copy this program to /\(program)")

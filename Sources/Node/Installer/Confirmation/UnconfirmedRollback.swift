@@ -22,10 +22,10 @@ struct UnconfirmedRollback {
     }
     try restorePointer(to: previous)
     // The foreign files that the release has replaced must be back before any service starts.
-    let recovery = ignoringIOErrors { () throws(InstallerError) in try Recovery.run(tree) }
+    let recovery = ignoringIOErrors { () throws(InstallerError) in try Recovery.run(in: tree) }
     let rollback = PermanentRollback(activation: activation, abandoned: unconfirmed, restored: previous)
     return rollback.finish(change: change) { () throws(InstallerError) in
-      if recovery == nil { _ = try Recovery.run(tree) }
+      if recovery == nil { _ = try Recovery.run(in: tree) }
     }
   }
 
@@ -86,7 +86,7 @@ struct UnconfirmedRollback {
     guard let previous else { return [] }
     let edits = ignoringIOErrors { () throws(InstallerError) -> [String] in
       var renamed: [String] = []
-      for case .kept(let path, _) in try TransactionLog(tree).records() ?? []
+      for case .rename(let path, _) in try TransactionLog(tree).readRecords() ?? []
       where previous.links[path] != nil || previous.owns(dropIn: path) { renamed.append(path) }
       return try renamed + ReleaseIntegrity(of: previous, in: context).findEditedPaths()
     }

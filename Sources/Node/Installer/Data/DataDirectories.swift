@@ -30,11 +30,11 @@ struct DataDirectories {
   var paths: [String] { users.keys.sorted() }
 
   /// What is there, if it is data of the host that a release would give another owner or mode.
-  func endangered(
-    _ directory: DataDirectory, by manifest: BundleManifest, _ accounts: Accounts
+  func statusIfEndangered(
+    _ directory: DataDirectory, by manifest: BundleManifest, accounts: Accounts
   ) throws(InstallerError) -> NodeStatus? {
     guard directory.isTaken, let status = try foreign(directory, manifest) else { return nil }
-    let owner: (user: UInt32, group: UInt32)? = directory.user.flatMap { accounts.owner($0) }
+    let owner: (user: UInt32, group: UInt32)? = directory.user.flatMap { accounts.owner(named: $0) }
     let isSame: Bool = owner.map { $0 == (status.owner, status.group) } ?? false
     return isSame && status.mode == directory.mode ?? status.mode ? nil : status
   }
@@ -81,8 +81,8 @@ struct DataDirectories {
   }
 
   /// Before anything creates the directories of a release that the rules have let pass.
-  mutating func note(
-    _ directories: [DataDirectory], of manifest: BundleManifest, _ accounts: Accounts
+  mutating func claim(
+    _ directories: [DataDirectory], of manifest: BundleManifest, accounts: Accounts
   ) throws(InstallerError) {
     let before: [String: String] = users
     for directory in directories
@@ -92,7 +92,7 @@ struct DataDirectories {
         continue
       }
       let (found, waived) = (
-        try foreign(directory, manifest), try endangered(directory, by: manifest, accounts)
+        try foreign(directory, manifest), try statusIfEndangered(directory, by: manifest, accounts: accounts)
       )
       if found == nil || waived != nil { users[directory.path] = Self.mixed }
     }
@@ -102,8 +102,8 @@ struct DataDirectories {
 
   /// Gives imagegen's directories to the users that the active release names. systemd does not do that for those of
   /// tmpfiles.d, or for one that it has mapped for a dynamic user.
-  mutating func follow(
-    _ release: InstalledRelease, _ manager: ServiceManager, isRollback: Bool
+  mutating func updateOwners(
+    for release: InstalledRelease, using manager: ServiceManager, isRollback: Bool
   ) throws(InstallerError) {
     guard isRecorded else { return }
     let all: [DataDirectory] = release.dataDirectories(in: tree)
@@ -149,7 +149,7 @@ struct DataDirectories {
     _ directory: DataDirectory, to user: String, _ release: InstalledRelease, _ manager: ServiceManager
   ) throws(InstallerError) -> Int32? {
     guard let place = try tree.resolved(directory.path), let status = try tree.status(place),
-      let owner = try Accounts(tree).owner(user), owner.user != status.owner
+      let owner = try Accounts(tree).owner(named: user), owner.user != status.owner
     else { return nil }
     // The old process would go on creating files.
     if let unit = directory.unit {

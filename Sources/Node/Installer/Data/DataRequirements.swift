@@ -33,7 +33,9 @@ struct DataRequirements {
   func findMissingData() throws(InstallerError) -> [RestorableData] {
     let namesInUse = try findNamesInUse()
     let texts = incoming.bundle.isHead ? [:] : try incoming.readDirectoryDeclarations()
-    let missing = try RestoreRecord(tree).lacking(for: incoming.bundle.manifest, known: namesInUse) {
+    let missing = try RestoreRecord(tree).findMissingData(
+      for: incoming.bundle.manifest, namesInUse: namesInUse
+    ) {
       texts[$0]
     }
     return try missing + findOccupiedData().filter(isSetAside)
@@ -49,15 +51,15 @@ struct DataRequirements {
     var record = try RestoreRecord(tree)
     switch choice {
     case .restore:
-      try record.set(missing) { _ in .restoring }
+      try record.setState(of: missing) { _ in .restoring }
     case .startEmpty:
-      let unfinished = record.unfinished(for: incoming.bundle.manifest) { texts[$0] }
+      let unfinished = record.unfinishedRestores(for: incoming.bundle.manifest) { texts[$0] }
       try RestoreScript(context: context).setAsideFiles(of: unfinished)
       for unit in unfinished.compactMap({ $0.unit }) {
         context.console.log(
           .warning, "\(unit) keeps whatever the unfinished restore has given it", about: unit)
       }
-      try record.set(unfinished) { _ in nil }
+      try record.setState(of: unfinished) { _ in nil }
     }
   }
 

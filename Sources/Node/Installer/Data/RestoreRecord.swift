@@ -32,7 +32,7 @@ struct RestoreRecord {
   func contains(_ data: Data) -> Bool { states[data.name] != nil }
 
   /// What a release would use half restored, even if it no longer has the task.
-  func unfinished(for manifest: BundleManifest, text: (String) -> [UInt8]?) -> [Data] {
+  func unfinishedRestores(for manifest: BundleManifest, readFile text: (String) -> [UInt8]?) -> [Data] {
     guard states.values.contains(.restoring) else { return [] }
     let used: [Data] =
       manifest.host.restorable + DataDirectory.paths(of: manifest, text: text).map { Data(directory: $0) }
@@ -41,17 +41,17 @@ struct RestoreRecord {
     return used.filter { states[$0.name] == .restoring && seen.insert($0.name).inserted }
   }
 
-  func unfinished(for release: InstalledRelease) -> [Data] {
-    unfinished(for: release.manifest) { release.readFile(at: $0, in: tree) }
+  func unfinishedRestores(for release: InstalledRelease) -> [Data] {
+    unfinishedRestores(for: release.manifest) { release.readFile(at: $0, in: tree) }
   }
 
   /// The data of a release that the node does not have.
   ///
   /// - Parameter known: Names of the directories and units that have been in use on the node.
-  func lacking(
-    for manifest: BundleManifest, known: [String], text: (String) -> [UInt8]?
+  func findMissingData(
+    for manifest: BundleManifest, namesInUse known: [String], readFile text: (String) -> [UInt8]?
   ) throws(InstallerError) -> [Data] {
-    var found: [Data] = unfinished(for: manifest, text: text)
+    var found: [Data] = unfinishedRestores(for: manifest, readFile: text)
     for data in manifest.host.restorable where states[data.name] != .restoring && !known.contains(data.name) {
       var isThere: Bool = states[data.name] == .present
       for path in data.directories where !isThere {
@@ -63,19 +63,21 @@ struct RestoreRecord {
     return found
   }
 
-  mutating func set(_ data: [Data], to state: (Data) -> State?) throws(InstallerError) {
+  mutating func setState(of data: [Data], to state: (Data) -> State?) throws(InstallerError) {
     guard data.contains(where: { states[$0.name] != state($0) }) else { return }
     for one in data { states[one.name] = state(one) }
     try write()
   }
 
   /// Before a switch, after which they may serve.
-  mutating func noteDatabases(of manifest: BundleManifest) throws(InstallerError) {
-    try set(manifest.host.restorable.filter { $0.unit != nil && states[$0.name] == nil }) { _ in .present }
+  mutating func markDatabasesPresent(of manifest: BundleManifest) throws(InstallerError) {
+    try setState(of: manifest.host.restorable.filter { $0.unit != nil && states[$0.name] == nil }) { _ in
+      .present
+    }
   }
 
   /// The data stays when imagegen leaves, and so does what its files cannot tell.
-  mutating func leave() throws(InstallerError) {
+  mutating func forgetRestoredDirectories() throws(InstallerError) {
     guard !states.isEmpty else { return }
     states = states.filter { $0.value != .restored }
     try write()

@@ -32,7 +32,7 @@ struct RestoreScript {
     for directory in release.dataDirectories(in: context.tree)
     where directory.hasOwner && paths.contains("/" + directory.path) {
       let unit = release.manifest.host.states.first { $0.path == directory.path }?.unit
-      guard !release.units.contains(where: { $0.name == unit && !$0.row.isExisting }) else { continue }
+      guard !release.units.contains(where: { $0.name == unit && !$0.definition.isExisting }) else { continue }
       let user = directory.user ?? directory.ownerUnit.flatMap(context.serviceManager.user) ?? "root"
       // A package that starts as root may change to an account of its own, which then owns its directory.
       let action = user == "root" && directory.ownerUnit != nil ? "give-to-owner" : "give"

@@ -6,7 +6,7 @@ struct UsedDirectories {
   let tree: NodeTree
 
   /// Records the directories of a release that is about to leave.
-  func record(_ manifest: BundleManifest) throws(InstallerError) {
+  func recordDirectories(of manifest: BundleManifest) throws(InstallerError) {
     var inodes: [String: String] = [:]
     for path in manifest.host.restorable.flatMap({ $0.directories }) { inodes[path] = try inode(of: path) }
     if !inodes.isEmpty { try tree.writeRecord(inodes, in: NodePaths.usedDirectories) }

@@ -39,12 +39,12 @@ struct Ejection {
     }
     files += manifest.trees.flatMap { table.readers(of: $0.path) }
     files += manifest.units.map { $0.name }.filter { name in
-      ProbeAnswer.contains(
-        release.readFile(at: NodePaths.unitDirectory + name, in: tree) ?? [], Self.activeFiles)
+      ByteMatcher.contains(
+        release.readFile(at: NodePaths.unitDirectory + name, in: tree) ?? [], subsequence: Self.activeFiles)
     }
     let daemons: [ReleaseUnit] = release.units.filter { $0.role == .daemon }
     let reached: [String] = table.effect(
-      on: files.filter { file in daemons.contains { $0.row.name == file } }
+      on: files.filter { file in daemons.contains { $0.definition.name == file } }
     ).restarts
     return release.units.filter { unit in
       reached.contains(unit.name) && unit.role != .step
@@ -66,11 +66,11 @@ struct Ejection {
     let dropped: Set<String> = dropped
     try departure.write(to: tree)
     let plain: PlainFiles = PlainFiles(tree: tree, release: release)
-    try HostsFile(tree: tree).follow(release)
+    try HostsFile(tree: tree).update(for: release)
     for path in release.linkedFiles where !dropped.contains(path) {
       let text: [UInt8]? =
         path.hasPrefix(NodePaths.unitDirectory) ? release.readFile(at: path, in: tree) : nil
-      try plain.make(path, with: text.map(independent))
+      try plain.replaceLink(at: path, content: text.map(independent))
     }
     var failure: InstallerError?
     if context.options.managesUnits {
@@ -109,7 +109,9 @@ struct Ejection {
         key == "ExecStartPre" && value.hasPrefix("+") && words.count > 2 && words[1] == "fill"
         && !manifest.host.madeFiles.isEmpty
       if isFill || ["Requires", "Wants", "After"].contains(key) && steps.contains(value) { continue }
-      if key == "ExecStartPost", ProbeAnswer.contains(line, Array(Host.goodRuns.utf8)) { continue }
+      if key == "ExecStartPost", ByteMatcher.contains(line, subsequence: Array(Host.goodRuns.utf8)) {
+        continue
+      }
       let prefix: [UInt8] = Array(key.utf8) + Self.activeFiles
       lines.append(line.starts(with: prefix) ? Array(key.utf8) + [61] + line.dropFirst(prefix.count) : line)
     }

@@ -3,7 +3,7 @@ internal import Bundles
 internal import InstallerCalls
 
 /// All that imagegen keeps on a node besides the files of the active release, and its removal.
-struct OwnRecords {
+struct InstallerFiles {
   let tree: NodeTree
 
   /// Where a rollout puts this program. One in /usr/bin is a package's.
@@ -11,7 +11,7 @@ struct OwnRecords {
   private static let identity: String = NodePaths.stateDirectory + "/node"
 
   /// The releases, the secrets and the trusted keys. Revoked keys stay revoked.
-  func removeReleases(_ kind: DeparturePlan.Kind) throws(InstallerError) {
+  func removeReleases(for kind: DeparturePlan.Kind) throws(InstallerError) {
     // Nothing may lead into a release any more, also after a loss of power.
     try tree.syncAll(".")
     for pointer in NodePaths.pointers { try tree.remove(pointer) }
@@ -21,9 +21,9 @@ struct OwnRecords {
     }
     for folder in [NodePaths.sets] + NodePaths.reserves { try tree.removeTree(folder) }
     // The packages stay, and only their record says which files are theirs and which of their units were disabled.
-    let packages: [String] = kind == .remove ? [NodePaths.lastComponent(of: NodePackages.state)] : []
+    let packages: [String] = kind == .remove ? [NodePaths.lastComponent(of: NodePackages.stateDirectory)] : []
     var restores: RestoreRecord = try RestoreRecord(tree)
-    try restores.leave()
+    try restores.forgetRestoredDirectories()
     try empty(
       NodePaths.dataDirectory,
       except: [
@@ -39,7 +39,7 @@ struct OwnRecords {
   }
 
   /// The node's name goes last, so that `remove` still knows whose host this is.
-  func removeRest() throws(InstallerError) {
+  func removeRemainingRecords() throws(InstallerError) {
     try tree.remove(NodePaths.createdDirectories)
     try tree.removeEmptyFolder(NodePaths.dataDirectory)
     try tree.syncAll(".")

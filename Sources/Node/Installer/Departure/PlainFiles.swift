@@ -9,13 +9,13 @@ struct PlainFiles {
   /// Leaves a path alone that is not the release's link.
   ///
   /// - Parameter content: In place of the release's.
-  func make(_ path: String, with content: [UInt8]? = nil) throws(InstallerError) {
+  func replaceLink(at path: String, content: [UInt8]? = nil) throws(InstallerError) {
     guard try tree.hasDirectories(above: path) else { return }
     let isLinked: Bool = try tree.link(path) == NodePaths.linkTarget(for: path)
     guard release.treeLinks.contains(path),
       try tree.status(NodePaths.stored(path, in: release.id))?.kind != .file
     else {
-      if isLinked { try copy(path, to: path, with: content) }
+      if isLinked { try copyFile(path, to: path, content: content) }
       return
     }
     // A directory cannot be renamed over a link, so a run that was cut off may have left neither.
@@ -30,7 +30,7 @@ struct PlainFiles {
   }
 
   /// Puts a file of the release at a path whose directory exists.
-  func copy(_ file: String, to path: String, with content: [UInt8]? = nil) throws(InstallerError) {
+  func copyFile(_ file: String, to path: String, content: [UInt8]? = nil) throws(InstallerError) {
     let (stored, fresh): (String, String) = (
       NodePaths.stored(file, in: release.id), NodePaths.hiddenSibling(of: path, kind: "new")
     )
@@ -40,7 +40,7 @@ struct PlainFiles {
     let owner: (user: UInt32, group: UInt32) = (status.owner, status.group)
     if let content { return try tree.replace(path, with: content, mode: status.mode, owner: owner) }
     try tree.remove(fresh)
-    try tree.duplicate(stored, status, at: fresh, isDurable: true)
+    try tree.linkOrCopyFile(stored, status: status, to: fresh, isDurable: true)
     try tree.rename(fresh, to: path)
     // Renaming does nothing if both are names of one file.
     try tree.remove(fresh)

@@ -29,19 +29,22 @@ struct Removal {
   /// sshd does not start without it, and the operator has pinned it.
   private static func isHostKey(_ path: String) -> Bool { path.hasPrefix("etc/ssh/ssh_host_") }
 
-  func plan() throws(InstallerError) -> DeparturePlan {
+  func makePlan() throws(InstallerError) -> DeparturePlan {
     var plan: DeparturePlan = DeparturePlan()
     let started: [String] = release.units.filter { $0.role != .step }.names + release.packageUnits
     (plan.stops, plan.restarts) = (stopping.filter(started.contains), returning)
     plan.containerHosts = release.containerHosts(among: plan.stops, in: tree)
-    plan.returning = try ObsoleteFiles(tree, of: release, after: nil).returning().map { "/" + $0.path }
-    if HostsFile.isBrought(by: manifest) {
+    plan.returning = try ObsoleteFiles(tree, of: release, replacedBy: nil).findReturningFiles().map {
+      "/" + $0.path
+    }
+    if HostsFile.isIncluded(in: manifest) {
       plan.returning = (plan.returning + ["/" + HostsFile.path]).sorted()
     }
-    plan.edits = try Attestation(tree: tree, release: release, digests: context.digests).editedFiles().map {
+    plan.edits = try Attestation(tree: tree, release: release, digests: context.digests).findEditedFiles().map
+    {
       "/" + $0
     }
-    for login in manifest.host.logins where try !OwnKeyFiles.admit(login, in: tree) {
+    for login in manifest.host.logins where try !AuthorizedKeys.hasUnrestrictedKey(for: login, in: tree) {
       plan.logins.append("\(login.user): \(login.label)")
     }
     let admins: [UInt8] = release.readFile(at: Host.sudoSettings, in: tree) ?? []
@@ -53,7 +56,7 @@ struct Removal {
     }
     let rules: [UInt8] = release.readFile(at: BundleManifest.Unit.firewallRules, in: tree) ?? []
     for line in rules.split(separator: 10) where line.first != 35 {
-      let rule: String = String(decoding: ProbeAnswer.trimmed(line), as: UTF8.self)
+      let rule: String = String(decoding: ByteMatcher.trimmingWhitespace(from: line), as: UTF8.self)
       if rule.hasSuffix(" accept") || rule.hasSuffix(" drop"), !plan.firewall.contains(rule) {
         plan.firewall.append(rule)
       }
@@ -68,13 +71,13 @@ struct Removal {
       else { continue }
       plan.data.append("/" + path)
     }
-    plan.data += Set(try WrittenFiles(tree, of: release).paths.map { "/" + NodePaths.parent(of: $0) })
+    plan.data += Set(try WrittenFiles(in: tree, of: release).paths.map { "/" + NodePaths.parent(of: $0) })
       .sorted()
     for path in looseSecrets where !path.hasPrefix(NodePaths.stateDirectory + "/") {
       if try tree.find(path) != nil { plan.secrets.append("/" + path) }
     }
     var settings: ReleasePlan = ReleasePlan()
-    KernelSettings(tree: tree).describe(from: manifest.kernelSettings, to: [], in: &settings)
+    KernelSettings(tree: tree).describeChanges(from: manifest.kernelSettings, to: [], in: &settings)
     (plan.packages, plan.settings) = (manifest.host.packages, settings.stayingSettings)
     return plan
   }
@@ -82,13 +85,14 @@ struct Removal {
   /// Returns why a unit of the host does not run again. The removal has to end all the same.
   func run(_ departure: inout Departure) throws(InstallerError) -> InstallerError? {
     let isLive: Bool = context.options.managesUnits
-    let former: ObsoleteFiles = try ObsoleteFiles(tree, of: release, after: nil)
+    let former: ObsoleteFiles = try ObsoleteFiles(tree, of: release, replacedBy: nil)
     if try Departure.load(from: tree) == nil {
-      try UnlistedTrees(context: context).save(beside: nil)
-      for path in try Attestation(tree: tree, release: release, digests: context.digests).editedFiles() {
-        try PlainFiles(tree: tree, release: release).copy(path, to: try tree.prepareCopyPath(forEditAt: path))
+      try UnlistedTrees(context: context).save(borrowingListsFrom: nil)
+      for path in try Attestation(tree: tree, release: release, digests: context.digests).findEditedFiles() {
+        try PlainFiles(tree: tree, release: release).copyFile(
+          path, to: try tree.prepareCopyPath(forEditAt: path))
       }
-      let returning: [String] = try former.returning().map { $0.path }
+      let returning: [String] = try former.findReturningFiles().map { $0.path }
       departure.loginFiles = manifest.files.map { $0.path }.filter { path in
         !returning.contains(path)
           && ([Host.sshSettings, Host.sudoSettings].contains(path)
@@ -97,7 +101,7 @@ struct Removal {
       try departure.write(to: tree)
     }
     for path in departure.loginFiles + release.secrets.filter(Self.isHostKey) {
-      try PlainFiles(tree: tree, release: release).make(path)
+      try PlainFiles(tree: tree, release: release).replaceLink(at: path)
     }
     // While they still have their programs and files, to stop with.
     if isLive { try stop(release.units.filter { $0.keepsRunning }.names) }
@@ -110,11 +114,11 @@ struct Removal {
       try departure.write(to: tree)
     }
     try former.discard()
-    try HostsFile(tree: tree).follow(nil)
+    try HostsFile(tree: tree).update(for: nil)
     for path in manifest.host.madeFiles where try tree.hasDirectories(above: path) {
       try tree.remove(NodePaths.hiddenSibling(of: path, kind: "new"))
     }
-    context.findPackageManager()?.forget(allBut: [])
+    context.findPackageManager()?.markPackagesAsAutomatic(notUsedBy: [])
     let retired: [String] = try endRetirement()
     guard isLive else { return nil }
     context.unsettledUnits.recordSwitch(from: release, to: nil)

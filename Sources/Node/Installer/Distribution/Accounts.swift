@@ -4,7 +4,7 @@ internal import InstallerCalls
 /// getpwnam(3) loads a library for a name that is not in the file, and crashes.
 struct Accounts {
   /// Most bytes of either file.
-  static let fileLimit = 4 << 20
+  static let fileSizeLimit = 4 << 20
 
   private var users: [String: (user: UInt32, group: UInt32)] = [:]
   private var homes: [String: String] = [:]
@@ -29,14 +29,14 @@ struct Accounts {
 
   init(_ tree: NodeTree) throws(InstallerError) {
     self.init(
-      passwd: try tree.read("etc/passwd", limit: Self.fileLimit) ?? [],
-      group: try tree.read("etc/group", limit: Self.fileLimit) ?? [])
+      passwd: try tree.read("etc/passwd", limit: Self.fileSizeLimit) ?? [],
+      group: try tree.read("etc/group", limit: Self.fileSizeLimit) ?? [])
   }
 
-  func name(of user: UInt32) -> String? { users.keys.sorted().first { users[$0]?.user == user } }
+  func name(ofUser user: UInt32) -> String? { users.keys.sorted().first { users[$0]?.user == user } }
 
   /// Numbers of a user and of the group of the same name, or else of the user's own group; root needs no file.
-  func owner(_ name: String) -> (user: UInt32, group: UInt32)? {
+  func owner(named name: String) -> (user: UInt32, group: UInt32)? {
     if name == "root" { return (0, 0) }
     guard let user = users[name] else { return nil }
     return (user.user, groups[name] ?? user.group)
@@ -49,7 +49,7 @@ struct Accounts {
     return members
   }
 
-  func home(of name: String) -> String? { homes[name] }
+  func homeDirectory(of name: String) -> String? { homes[name] }
 
   private static func lines(_ bytes: [UInt8]) -> [[String]] {
     bytes.split(separator: 10).filter { $0.first != 35 }.map { line in

@@ -14,7 +14,7 @@ struct Confinement {
   static let tunable: String = profiles + "/tunables/etc.d/imagegen"
 
   /// The path itself, or one for it outside the profiles: their parser fails at a link that leads nowhere, whatever its name.
-  static func unread(_ path: String) -> String {
+  static func pathOutsideProfiles(for path: String) -> String {
     guard path.hasPrefix(profiles + "/") else { return path }
     return "etc/" + String(decoding: path.utf8.dropFirst(4).map { $0 == 47 ? 45 : $0 }, as: UTF8.self)
   }
@@ -37,10 +37,10 @@ struct Confinement {
 
   /// Covers all releases on the node, so that no way back needs the parser. A node with apt gets the file also without
   /// AppArmor, as any package may bring that along.
-  func admitReleases() throws(InstallerError) {
+  func extendRulesToReleases() throws(InstallerError) {
     let isWanted = try tree.find(Self.profiles) != nil || NodePackages(tree, root: root) != nil
     let releases = try tree.list(NodePaths.releases).filter {
-      ReleaseTransaction.isRelease($0) && !$0.hasSuffix(".stage")
+      ReleaseTransaction.isReleaseDirectoryName($0) && !$0.hasSuffix(".stage")
     }
     guard isWanted else { return }
     let (loaded, broken): ([String], [String]) = try survey()
@@ -63,10 +63,10 @@ struct Confinement {
   }
 
   /// For when no release is left. The kernel keeps the twins until it loads the profiles again, and they lead nowhere.
-  func withdraw() throws(InstallerError) { try write(nil) }
+  func removeReleaseRules() throws(InstallerError) { try write(nil) }
 
   /// Has the kernel take what a release has added to the profiles, as in /etc/apparmor.d/local.
-  func reload(isStrict: Bool) throws(InstallerError) {
+  func reloadProfiles(includingBroken isStrict: Bool) throws(InstallerError) {
     let (loaded, broken): ([String], [String]) = try survey()
     try load(loaded + (isStrict ? broken : []))
   }

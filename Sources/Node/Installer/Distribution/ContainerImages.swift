@@ -39,7 +39,7 @@ struct ContainerImages {
     """
 
   /// Before the switch, which would otherwise take that long, and could fail for it.
-  func unpack(_ release: InstalledRelease) throws(InstallerError) {
+  func unpackImages(of release: InstalledRelease) throws(InstallerError) {
     guard root == "/" else { return }
     for launcher in release.manifest.host.containers {
       let script: String = "/" + NodePaths.stored(launcher, in: release.id)
@@ -54,12 +54,13 @@ struct ContainerImages {
   /// Removes the images that no kept release has. What fails is tried again by the next run.
   ///
   /// - Parameter isLeaving: Whether the releases go too.
-  func sweep(isLeaving: Bool = false) {
+  func removeUnusedImages(isDeparting isLeaving: Bool = false) {
     guard root == "/",
       ignoringIOErrors({ () throws(InstallerError) in try tree.find(Self.records) != nil }) == true
     else { return }
     guard
-      let kept = ignoringIOErrors({ () throws(InstallerError) in try ReleaseTransaction(tree).namedReleases()
+      let kept = ignoringIOErrors({ () throws(InstallerError) in
+        try ReleaseTransaction(tree).readReferencedReleaseIDs()
       })
     else {
       return

@@ -11,15 +11,15 @@ struct HostsFile {
 
   let tree: NodeTree
 
-  static func isBrought(by manifest: BundleManifest) -> Bool { manifest.files.contains { $0.path == path } }
+  static func isIncluded(in manifest: BundleManifest) -> Bool { manifest.files.contains { $0.path == path } }
 
   func isForeignLink() throws(InstallerError) -> Bool {
     try tree.link(Self.path).map { $0 != NodePaths.linkTarget(for: Self.path) } ?? false
   }
 
   /// Writes the names of a release, or takes all out. It can be repeated.
-  func follow(_ release: InstalledRelease?) throws(InstallerError) {
-    guard let text = try change(for: release) else { return }
+  func update(for release: InstalledRelease?) throws(InstallerError) {
+    guard let text = try updatedContent(for: release) else { return }
     let aside: String? = try setAside()
     guard !text.isEmpty else {
       if let aside { try tree.rename(aside, to: Self.path) } else { try tree.remove(Self.path) }
@@ -35,29 +35,31 @@ struct HostsFile {
   }
 
   /// What the file has to become for a release; `nil` if it stays as it is.
-  func change(for release: InstalledRelease?) throws(InstallerError) -> [UInt8]? {
+  func updatedContent(for release: InstalledRelease?) throws(InstallerError) -> [UInt8]? {
     guard try !isForeignLink() else { return nil }
     let text: [UInt8] = try read()
-    let next: [UInt8] = HostsText(text).text(with: try names(of: release))
+    let next: [UInt8] = HostsText(text).merged(with: try names(of: release))
     let isLink: Bool = try tree.link(Self.path) != nil
     return next != text || isLink ? next : nil
   }
 
   /// Whether each name leads where it would after another `follow`. The host's own lines may change freely.
-  func agrees(with release: InstalledRelease) throws(InstallerError) -> Bool {
-    guard Self.isBrought(by: release.manifest) else { return true }
+  func isUpToDate(for release: InstalledRelease) throws(InstallerError) -> Bool {
+    guard Self.isIncluded(in: release.manifest) else { return true }
     if let target = try tree.link(Self.path) { return target == NodePaths.linkTarget(for: Self.path) }
-    guard let next = try change(for: release) else { return true }
-    return HostsText.pairs(in: next) == HostsText.pairs(in: try read())
+    guard let next = try updatedContent(for: release) else { return true }
+    return HostsText.addressNamePairs(in: next) == HostsText.addressNamePairs(in: try read())
   }
 
   /// A line of the host that gives a new name of a release another address.
-  func contradiction(of names: [UInt8], after active: InstalledRelease?) throws(InstallerError) -> String? {
-    HostsText(try read()).contradictions(of: names, after: try self.names(of: active)).first
+  func firstLine(contradicting names: [UInt8], after active: InstalledRelease?) throws(InstallerError)
+    -> String?
+  {
+    HostsText(try read()).lines(contradicting: names, after: try self.names(of: active)).first
   }
 
   private func names(of release: InstalledRelease?) throws(InstallerError) -> [UInt8] {
-    guard let release, Self.isBrought(by: release.manifest) else { return [] }
+    guard let release, Self.isIncluded(in: release.manifest) else { return [] }
     return try tree.read(NodePaths.stored(Self.path, in: release.id), limit: Self.limit) ?? []
   }
 
@@ -74,10 +76,10 @@ struct HostsFile {
 
   /// What was last set aside at this path.
   private func setAside() throws(InstallerError) -> String? {
-    var (last, next, number): (String?, String, Int) = (nil, Self.path + ReleaseTransaction.keptSuffix, 1)
+    var (last, next, number): (String?, String, Int) = (nil, Self.path + ReleaseTransaction.setAsideSuffix, 1)
     while try tree.status(next) != nil {
       number += 1
-      (last, next) = (next, "\(Self.path)\(ReleaseTransaction.keptSuffix).\(number)")
+      (last, next) = (next, "\(Self.path)\(ReleaseTransaction.setAsideSuffix).\(number)")
     }
     return last
   }

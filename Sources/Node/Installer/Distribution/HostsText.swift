@@ -22,7 +22,7 @@ struct HostsText {
   }
 
   /// The file beside a release's own, which may be empty.
-  func text(with names: [UInt8]) -> [UInt8] {
+  func merged(with names: [UInt8]) -> [UInt8] {
     var block: [Entry] = Self.entries(in: names)
     let owners: [String: [String]] = Self.addresses(in: block)
     var (rest, others): ([[UInt8]], [Entry]) = ([], [])
@@ -55,7 +55,7 @@ struct HostsText {
 
   /// The lines that would become comments, and that the names of the release before neither had nor had replaced. Those of a
   /// loopback address do not count: most hosts have one for their own name.
-  func contradictions(of names: [UInt8], after former: [UInt8]) -> [String] {
+  func lines(contradicting names: [UInt8], after former: [UInt8]) -> [String] {
     let (owners, earlier): ([String: [String]], [String: [String]]) = (
       Self.addresses(in: Self.entries(in: names)), Self.addresses(in: Self.entries(in: former))
     )
@@ -66,7 +66,9 @@ struct HostsText {
   }
 
   /// Each address with each of its names.
-  static func pairs(in text: [UInt8]) -> Set<String> { Set(entries(in: text).flatMap { $0.pairs }) }
+  static func addressNamePairs(in text: [UInt8]) -> Set<String> {
+    Set(entries(in: text).flatMap { $0.pairs })
+  }
 
   private static func entries(in text: [UInt8]) -> [Entry] {
     text.split(separator: 10).map { Entry($0) }.filter { !$0.names.isEmpty }

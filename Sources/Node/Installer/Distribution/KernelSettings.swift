@@ -24,7 +24,7 @@ struct KernelSettings {
   // MARK: At a boot
 
   /// Where a release's settings have to be to come after every file of the host that has one of them.
-  func lastPath(for keys: [String]) throws(InstallerError) -> String {
+  func overridingFilePath(for keys: [String]) throws(InstallerError) -> String {
     let own: [String: Setting] = try bootSettings(withReleases: false)
     var name: String = "zz-" + Self.ending
     for key in keys {
@@ -88,7 +88,7 @@ struct KernelSettings {
   }
 
   /// Notes the values that a release is about to replace.
-  func note(_ keys: [String]) throws(InstallerError) {
+  func saveCurrentValues(of keys: [String]) throws(InstallerError) {
     var rows: [Setting] = try settings(in: Self.record)
     let count: Int = rows.count
     for key in keys where !rows.contains(where: { $0.key == key }) {
@@ -100,21 +100,23 @@ struct KernelSettings {
   /// Gives the host its values again for all but these keys, and says why the kernel refuses one.
   ///
   /// - Parameter former: The keys of the release before, which an earlier installer may have set without a note.
-  func restore(allBut keys: [String], former: [String]) throws(InstallerError) -> String? {
+  func restoreHostValues(except keys: [String], previousKeys former: [String]) throws(InstallerError)
+    -> String?
+  {
     let noted: [Setting] = try settings(in: Self.record)
     let dropped: [String] = Set(noted.map { $0.key } + former).subtracting(keys).sorted()
     guard !dropped.isEmpty else { return nil }
     let rows: [Setting] = try hostSettings(of: dropped)
     let isWritten: Bool =
       try rows.isEmpty ? false : tree.writeVolatile(Self.text(of: rows), to: Self.returning)
-    let refusal: String? = isWritten ? apply(Self.returning) : nil
+    let refusal: String? = isWritten ? applyFile(at: Self.returning) : nil
     try keep(noted.filter { keys.contains($0.key) })
     return refusal
   }
 
   /// Sets what one file has, and says why the kernel refuses. systemd-sysctl.service would also put back what was changed while
   /// the system runs, such as forwarding for containers.
-  func apply(_ file: String) -> String? {
+  func applyFile(at file: String) -> String? {
     let run: NodeRun = tree.calls.run(
       ["sh", "-c", "PATH=/usr/lib/systemd:/lib/systemd exec systemd-sysctl \"$0\" 2>&1", "/" + file],
       input: [], outputLimit: 4096, milliseconds: 60_000)
@@ -143,7 +145,8 @@ struct KernelSettings {
   // MARK: For people
 
   /// The settings of a release that are not in effect, now or after a boot.
-  func lost(of release: InstalledRelease) throws(InstallerError) -> [InstallerStatus.LostSetting] {
+  func findLostSettings(of release: InstalledRelease) throws(InstallerError) -> [InstallerStatus.LostSetting]
+  {
     guard !release.manifest.kernelSettings.isEmpty else { return [] }
     let boot: [String: Setting] = try bootSettings(withReleases: true)
     return try settings(in: NodePaths.stored(BundleManifest.HostChanges.kernelSettings, in: release.id))
@@ -157,7 +160,7 @@ struct KernelSettings {
   }
 
   /// A file that cannot be read fails the installation, so the plan may do without it.
-  func describe(from old: [String], to new: [String], in plan: inout ReleasePlan) {
+  func describeChanges(from old: [String], to new: [String], in plan: inout ReleasePlan) {
     let (dropped, added): ([String], [String]) = (
       old.filter { !new.contains($0) }, new.filter { !old.contains($0) }
     )

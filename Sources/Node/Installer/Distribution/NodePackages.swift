@@ -6,8 +6,8 @@ struct NodePackages {
   private let tree: NodeTree
 
   /// The script's own records, and where it works.
-  static let state: String = "var/lib/imagegen/packages"
-  static var enabledUnits: String { state + "/units" }
+  static let stateDirectory: String = "var/lib/imagegen/packages"
+  static var enabledUnitsRecord: String { stateDirectory + "/units" }
   private static let work: String = "run/imagegen/apt"
 
   /// `nil` for a root that does not run, or has no apt.
@@ -19,24 +19,25 @@ struct NodePackages {
   }
 
   /// Whether a run was cut off before it had disabled what its packages enable.
-  var isUnsettled: Bool {
-    (ignoringIOErrors { () throws(InstallerError) in try tree.status(Self.state + "/before") } ?? nil) != nil
+  var hasInterruptedInstallation: Bool {
+    (ignoringIOErrors { () throws(InstallerError) in try tree.status(Self.stateDirectory + "/before") } ?? nil)
+      != nil
   }
 
-  func missing(_ names: [String]) throws(InstallerError) -> [String] { try answer("missing", names) }
+  func findMissing(among names: [String]) throws(InstallerError) -> [String] { try answer("missing", names) }
 
   /// What apt would do to install packages, as far as its lists tell. They are read again before it does.
   struct Forecast {
     var dependencies: [String] = []
     var removals: [String] = []
     /// Why apt cannot tell.
-    var obstacle: String?
+    var errorMessage: String?
   }
 
-  func forecast(_ names: [String]) -> Forecast {
+  func simulateInstallation(of names: [String]) -> Forecast {
     guard !names.isEmpty else { return Forecast() }
     let result: NodeRun = run(["simulate", "--"] + names, seconds: 120)
-    guard result.status == 0 else { return Forecast(obstacle: Self.cause(of: result)) }
+    guard result.status == 0 else { return Forecast(errorMessage: Self.cause(of: result)) }
     let packages = { (step: String) -> [String] in
       Self.lines(of: result).filter { $0.hasPrefix(step) }.map { String($0.dropFirst(5)) }.sorted()
     }
@@ -44,7 +45,7 @@ struct NodePackages {
       dependencies: packages("Inst ").filter { !names.contains($0) }, removals: packages("Remv "))
   }
 
-  static func refusal(toRemove packages: [String], for names: [String]) -> InstallerError {
+  static func conflictError(removing packages: [String], toInstall names: [String]) -> InstallerError {
     let list: String = packages.joined(separator: ", ")
     return InstallerError(
       rule: .package, "apt cannot install \(names.joined(separator: ", ")) without removing \(list)",
@@ -52,21 +53,22 @@ struct NodePackages {
   }
 
   /// Those of the files that are as their packages have made them. One that cannot be judged counts as edited.
-  func pristine(_ paths: [String]) -> Set<String> {
+  func findPristineFiles(among paths: [String]) -> Set<String> {
     guard !paths.isEmpty else { return [] }
     let result: NodeRun = run(["pristine"] + paths.map { "/" + $0 }, seconds: 120)
     return Set(Self.lines(of: result).map { String($0.dropFirst()) })
   }
 
   /// The packages whose upgrade may restart the units of these files.
-  func restarters(of paths: [String]) throws(InstallerError) -> [String] {
-    Set(try answer("restarters", paths.map { "/" + $0 })).filter(Self.isName).sorted()
+  func findPackages(restartingUnitsAt paths: [String]) throws(InstallerError) -> [String] {
+    Set(try answer("restarters", paths.map { "/" + $0 })).filter(Self.isValidName).sorted()
   }
 
   /// The links with which these packages had enabled units, by path.
-  func enabling(of names: [String]) -> [String: String] {
+  func enablingLinks(of names: [String]) -> [String: String] {
     var links: [String: String] = [:]
-    for words in tree.readWords(in: Self.enabledUnits) where words.count == 3 && names.contains(words[2]) {
+    for words in tree.readWords(in: Self.enabledUnitsRecord)
+    where words.count == 3 && names.contains(words[2]) {
       links[words[0]] = words[1]
     }
     return links
@@ -79,21 +81,21 @@ struct NodePackages {
     let paths: [String] =
       manifest.files.map { $0.path } + manifest.host.madeFiles + manifest.secrets.map { $0.path }
     try prepare(sources)
-    try write(manifest.host.removable.filter(Self.isName), to: "removable")
+    try write(manifest.host.removable.filter(Self.isValidName), to: "removable")
     try write(paths.filter { !$0.hasPrefix("etc/") }.map { "/" + $0 }, to: "paths")
     let result: NodeRun = run(["in_unit", "install"] + names, seconds: 3600)
     guard result.status != 0 else { return }
     let conflicts: [String] = tree.readWords(in: Self.work + "/conflicts").flatMap { $0 }
-    guard conflicts.isEmpty else { throw Self.refusal(toRemove: conflicts.sorted(), for: names) }
+    guard conflicts.isEmpty else { throw Self.conflictError(removing: conflicts.sorted(), toInstall: names) }
     throw failure(
       result, toDo: names.isEmpty ? "read the repositories" : "install " + names.joined(separator: ", "))
   }
 
   /// The units that a boot has started after an interrupted run, and that the last `install` could not stop.
-  var unstopped: [String] { tree.readWords(in: Self.work + "/unstopped").flatMap { $0 } }
+  var unstoppedUnits: [String] { tree.readWords(in: Self.work + "/unstopped").flatMap { $0 } }
 
   /// Refuses sources that apt could not read beside the host's own. A package's script may add one of those at any time.
-  func check(_ sources: Sources) throws(InstallerError) {
+  func validateSources(_ sources: Sources) throws(InstallerError) {
     guard !sources.isEmpty else { return }
     try prepare(sources, keepsLog: true)
     let result: NodeRun = run(["sources"], seconds: 120)
@@ -126,9 +128,9 @@ struct NodePackages {
 
   /// Keeps the packages of the active release from `apt-get autoremove`. Those that were automatic before become so again when
   /// it no longer names them.
-  func claim(for manifest: BundleManifest?) throws(InstallerError) {
+  func markPackagesAsManual(for manifest: BundleManifest?) throws(InstallerError) {
     let tools: [String] = (manifest?.commands ?? []).compactMap { BundleManifest.HostChanges.tools[$0] }
-    let names: [String] = (manifest?.host.packages ?? []).filter(Self.isName) + tools
+    let names: [String] = (manifest?.host.packages ?? []).filter(Self.isValidName) + tools
     guard !names.isEmpty || !records("claimed").isEmpty else { return }
     let result: NodeRun = run(["claim"] + names, seconds: 120)
     guard result.status != 0 else { return }
@@ -137,14 +139,14 @@ struct NodePackages {
   }
 
   /// Marks as automatically installed what imagegen has installed, and none of these releases has.
-  func forget(allBut releases: [BundleManifest]) {
+  func markPackagesAsAutomatic(notUsedBy releases: [BundleManifest]) {
     let wanted: [String] = releases.flatMap { $0.host.packages } + BundleManifest.HostChanges.tools.values
     let names: [String] = records("installed").flatMap { $0 }.filter { !wanted.contains($0) }
     if !names.isEmpty { _ = run(["forget"] + names, seconds: 120) }
   }
 
   /// Debian Policy 5.6.1. The script's words are not quoted.
-  static func isName(_ text: String) -> Bool {
+  static func isValidName(_ text: String) -> Bool {
     text.utf8.count > 1 && text.utf8.first ?? 0 >= 48 && text.utf8.last != 45
       && text.utf8.allSatisfy {
         (48...57).contains($0) || (97...122).contains($0) || $0 == 43 || $0 == 45 || $0 == 46
@@ -172,7 +174,8 @@ struct NodePackages {
   private func failure(_ result: NodeRun, toDo what: String) -> InstallerError {
     // On a full disk, apt blames signatures, and the shell reports an I/O error.
     let shortage: InstallerError?? = ignoringIOErrors { () throws(InstallerError) in
-      try DiskReserve(tree: tree).shortage(of: 256, in: ["var/lib", "var/cache", "usr", "tmp"])
+      try DiskReserve(tree: tree).diskFullError(
+        forFileCount: 256, in: ["var/lib", "var/cache", "usr", "tmp"])
     }
     if let error = shortage ?? nil {
       return error.replacing(message: "apt cannot \(what), and " + error.message)
@@ -205,5 +208,5 @@ struct NodePackages {
       milliseconds: seconds * 1000)
   }
 
-  private func records(_ name: String) -> [[String]] { tree.readWords(in: Self.state + "/" + name) }
+  private func records(_ name: String) -> [[String]] { tree.readWords(in: Self.stateDirectory + "/" + name) }
 }

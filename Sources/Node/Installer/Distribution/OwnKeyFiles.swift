@@ -2,7 +2,7 @@ internal import Bundles
 internal import InstallerCalls
 
 /// A key of the profile may also be in its user's own file, where an installation or a provider has put it.
-enum OwnKeyFiles {
+enum AuthorizedKeys {
   /// Makes comments of such lines. The release before still has the keys, so the way back needs nothing of this.
   static func revoke(_ logins: [BundleManifest.Login], in tree: NodeTree) throws(InstallerError) {
     for login in logins {
@@ -11,10 +11,12 @@ enum OwnKeyFiles {
   }
 
   /// Whether a line has the key without options, which would restrict it.
-  static func admit(_ login: BundleManifest.Login, in tree: NodeTree) throws(InstallerError) -> Bool {
+  static func hasUnrestrictedKey(for login: BundleManifest.Login, in tree: NodeTree) throws(InstallerError)
+    -> Bool
+  {
     for path in try paths(of: login.user, in: tree) {
       guard let place = try tree.resolved(path), try tree.status(place)?.kind == .file else { continue }
-      for line in (try tree.read(place, limit: Accounts.fileLimit) ?? []).split(separator: 10) {
+      for line in (try tree.read(place, limit: Accounts.fileSizeLimit) ?? []).split(separator: 10) {
         let words: [ArraySlice<UInt8>] = line.split { $0 <= 32 }
         if words.count > 1, words[0].first != 35, words[1].elementsEqual(login.key.utf8) { return true }
       }
@@ -24,14 +26,14 @@ enum OwnKeyFiles {
 
   private static func paths(of user: String, in tree: NodeTree) throws(InstallerError) -> [String] {
     let accounts: Accounts = Accounts(
-      passwd: try tree.read("etc/passwd", limit: Accounts.fileLimit) ?? [], group: [])
-    guard let entry = accounts.home(of: user), let home = try tree.resolved(entry) else { return [] }
+      passwd: try tree.read("etc/passwd", limit: Accounts.fileSizeLimit) ?? [], group: [])
+    guard let entry = accounts.homeDirectory(of: user), let home = try tree.resolved(entry) else { return [] }
     return ["authorized_keys", "authorized_keys2"].map { "\(home)/.ssh/\($0)" }
   }
 
   private static func revoke(_ key: String, in path: String, _ tree: NodeTree) throws(InstallerError) {
     guard let place = try tree.resolved(path), let status = try tree.status(place), status.kind == .file,
-      let text = try tree.read(place, limit: Accounts.fileLimit)
+      let text = try tree.read(place, limit: Accounts.fileSizeLimit)
     else { return }
     var bytes: [UInt8] = []
     for line in text.split(separator: 10, omittingEmptySubsequences: false) {

@@ -23,8 +23,10 @@ struct PackageInstallation {
     let inspection = checks.makeInspection(active: active)
     let missing = try DistributionChecks(inspection: inspection).findMissingPackages()
     let sources = try readSources()
-    try packages.check(sources)
-    guard !missing.isEmpty || hasNewRepository(since: active) || packages.isUnsettled else { return nil }
+    try packages.validateSources(sources)
+    guard !missing.isEmpty || hasNewRepository(since: active) || packages.hasInterruptedInstallation else {
+      return nil
+    }
 
     try inspection.runAllChecks(keptBlobs: try checks.loadOmittedBlobs())
     let data = DataRequirements(incoming: incoming)
@@ -59,14 +61,14 @@ struct PackageInstallation {
   ) throws(InstallerError) {
     if !names.isEmpty { context.console.log(.info, "installing " + names.joined(separator: ", ")) }
     try packages.install(names, for: bundle.manifest, sources: sources)
-    for unit in packages.unstopped {
+    for unit in packages.unstoppedUnits {
       context.console.log(
         .warning,
         "\(unit) of a new package refuses to stop; if the release does not need it, reboot the node",
         about: unit)
     }
-    try packages.check(sources)
-    if let name = try packages.missing(names).first {
+    try packages.validateSources(sources)
+    if let name = try packages.findMissing(among: names).first {
       throw InstallerError(
         rule: .package, "apt has not installed \(name)",
         help: "name the package itself, not one that it provides")

@@ -9,9 +9,9 @@ struct ReleaseView {
   let staged: InstalledRelease
   /// Where the layers stay, for a unit: that cannot join this namespace, but it can be given the same layers. Each has a
   /// link to the directory that it covers. What is in `files` there takes the place of the release's file at that path.
-  let kept: String?
+  let persistentDirectory: String?
 
-  private var layers: String { kept.map { $0 + "/layers" } ?? "run/imagegen/view" }
+  private var layers: String { persistentDirectory.map { $0 + "/layers" } ?? "run/imagegen/view" }
 
   func enter() throws(InstallerError) {
     let (former, links): ([String: String], [String: String]) = (active?.links ?? [:], staged.links)
@@ -35,7 +35,7 @@ struct ReleaseView {
     }
     .sorted()
     for folder in outermost + [layers] { try tree.makeDirectories(folder) }
-    if kept == nil { try mount(["-t", "tmpfs", "-o", "mode=700", "none", "/" + layers]) }
+    if persistentDirectory == nil { try mount(["-t", "tmpfs", "-o", "mode=700", "none", "/" + layers]) }
     for (index, folder) in outermost.enumerated() { try cover(folder, with: "\(layers)/\(index)") }
     for path in gone where try tree.hasDirectories(above: path) { try tree.remove(path) }
     for path in added + made.filter({ !formerMade.contains($0) }) + [NodePaths.current] {
@@ -43,12 +43,12 @@ struct ReleaseView {
       try tree.removeTree(path)
     }
     for path in added { try tree.makeLink(links[path] ?? "", at: path) }
-    for (path, name) in try ObsoleteFiles(tree, of: active, after: staged).returning()
+    for (path, name) in try ObsoleteFiles(tree, of: active, replacedBy: staged).findReturningFiles()
     where gone.contains(path) {
       try tree.rename(name, to: path)
     }
     try tree.makeLink("sets/" + staged.id, at: NodePaths.current)
-    if let active { try WrittenFileMove(tree, to: staged).show(from: active, isView: true) }
+    if let active { try WrittenFileMove(in: tree, to: staged).linkFiles(of: active, isView: true) }
     for (path, bytes) in replaced {
       guard let status = try tree.status(path) else {
         throw InstallerError(failedTo: "replace", path: path, errno: .missing)
@@ -61,7 +61,7 @@ struct ReleaseView {
     for folder in outermost { try mount(["-o", "remount,bind,ro", "/" + folder]) }
     // A restore has to reach the disk.
     let record: RestoreRecord = try RestoreRecord(tree)
-    for path in record.unfinished(for: staged).flatMap({ $0.directories }) {
+    for path in record.unfinishedRestores(for: staged).flatMap({ $0.directories }) {
       guard let index = outermost.firstIndex(where: { (path + "/").hasPrefix($0 + "/") }) else { continue }
       let real: String = "\(layers)/\(index)/lower" + path.dropFirst(outermost[index].count)
       if try tree.find(real) != nil {
@@ -71,10 +71,12 @@ struct ReleaseView {
   }
 
   private func replacements() throws(InstallerError) -> [(stored: String, bytes: [UInt8])] {
-    guard let kept else { return [] }
+    guard let persistentDirectory else { return [] }
     var found: [(stored: String, bytes: [UInt8])] = []
-    for file in staged.manifest.files where try tree.find("\(kept)/files/\(file.path)")?.kind == .file {
-      let bytes: [UInt8]? = try tree.read("\(kept)/files/\(file.path)", limit: BundleFormat.memberLimit)
+    for file in staged.manifest.files
+    where try tree.find("\(persistentDirectory)/files/\(file.path)")?.kind == .file {
+      let bytes: [UInt8]? = try tree.read(
+        "\(persistentDirectory)/files/\(file.path)", limit: BundleFormat.memberLimit)
       found.append((NodePaths.stored(file.path, in: staged.id), bytes ?? []))
     }
     return found
@@ -82,7 +84,8 @@ struct ReleaseView {
 
   private func showNames() throws(InstallerError) {
     let copy: String = layers + "/hosts"
-    guard try tree.resolved(HostsFile.path) != nil, let text = try HostsFile(tree: tree).change(for: staged)
+    guard try tree.resolved(HostsFile.path) != nil,
+      let text = try HostsFile(tree: tree).updatedContent(for: staged)
     else { return }
     try tree.replace(copy, with: text, mode: 0o644, owner: (0, 0))
     try mount(["--bind", "-o", "ro", "/" + copy, "/" + HostsFile.path])

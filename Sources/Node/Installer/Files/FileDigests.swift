@@ -2,7 +2,7 @@ internal import Digests
 internal import InstallerCalls
 
 /// The digests of the files that a run has read. Releases share files through hard links, and several rules ask about each.
-final class FileDigests {
+final class FileDigestCache {
   private struct Known {
     let device: UInt64
     let size: Int
@@ -17,7 +17,7 @@ final class FileDigests {
 
   /// - Parameter status: Of the file at that path.
   func digest(
-    of path: String, _ status: NodeStatus, in tree: NodeTree
+    of path: String, status: NodeStatus, in tree: NodeTree
   ) throws(InstallerError) -> SHA256Digest {
     if let file = known[status.inode],
       (file.device, file.size, file.modified) == (status.device, status.size, status.modified)
@@ -25,7 +25,7 @@ final class FileDigests {
       return file.digest
     }
     let digest: SHA256Digest = try tree.withFile(path) { file throws(InstallerError) in
-      try read(file, path, size: status.size, in: tree)
+      try hashFile(file, path: path, expectedSize: status.size, in: tree)
     }
     if status.inode != 0 {
       known[status.inode] = Known(
@@ -35,18 +35,19 @@ final class FileDigests {
   }
 
   /// The status of a file that has this content.
-  func status(of path: String, with digest: SHA256Digest, size: Int, in tree: NodeTree) -> NodeStatus? {
+  func findFile(at path: String, withDigest digest: SHA256Digest, size: Int, in tree: NodeTree) -> NodeStatus?
+  {
     ignoringIOErrors { () throws(InstallerError) -> NodeStatus? in
       guard let status = try tree.status(path), status.kind == .file, status.size == size else { return nil }
-      return try self.digest(of: path, status, in: tree) == digest ? status : nil
+      return try self.digest(of: path, status: status, in: tree) == digest ? status : nil
     } ?? nil
   }
 
   /// Reads an open file that should have so many bytes, whatever is known of it.
-  func read(
-    _ file: Int32, _ path: String, size: Int, in tree: NodeTree
+  func hashFile(
+    _ file: Int32, path: String, expectedSize size: Int, in tree: NodeTree
   ) throws(InstallerError) -> SHA256Digest {
-    if buffer.isEmpty { buffer = NodeTree.buffer() }
+    if buffer.isEmpty { buffer = NodeTree.makeReadBuffer() }
     var hash: SHA256 = SHA256()
     var offset: Int = 0
     while true {
@@ -61,12 +62,12 @@ final class FileDigests {
 
 extension NodeTree {
   /// What files are read through.
-  static func buffer() -> [UInt8] { [UInt8](repeating: 0, count: 1 << 17) }
+  static func makeReadBuffer() -> [UInt8] { [UInt8](repeating: 0, count: 1 << 17) }
 
   /// Gives `body` the content of a file, piece by piece.
-  func pieces(of path: String, _ body: ([UInt8]) throws(InstallerError) -> Void) throws(InstallerError) {
+  func readChunks(of path: String, body: ([UInt8]) throws(InstallerError) -> Void) throws(InstallerError) {
     try withFile(path) { file throws(InstallerError) in
-      var (buffer, offset): ([UInt8], Int) = (Self.buffer(), 0)
+      var (buffer, offset): ([UInt8], Int) = (Self.makeReadBuffer(), 0)
       while case let count = try fill(&buffer, from: file, at: offset, path), count > 0 {
         try body(Array(buffer.prefix(count)))
         offset += count

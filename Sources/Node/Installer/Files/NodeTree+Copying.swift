@@ -10,25 +10,25 @@ extension NodeTree {
     case .directory:
       try makeFolder(path, mode: 0o700)
       for name in try list(source) { try copyTree(source + "/" + name, to: path + "/" + name) }
-      try giveFolder(path, rightsOf: status)
+      try setOwnerAndMode(ofDirectory: path, from: status)
     case .link: try makeLink(try link(source) ?? "", at: path)
-    case .file: try duplicate(source, status, at: path, isDurable: false)
+    case .file: try linkOrCopyFile(source, status: status, to: path, isDurable: false)
     case .other: break
     }
   }
 
-  func duplicate(
-    _ source: String, _ status: NodeStatus, at path: String, isDurable: Bool
+  func linkOrCopyFile(
+    _ source: String, status: NodeStatus, to path: String, isDurable: Bool
   ) throws(InstallerError) {
     if linkFile(source, at: path) { return }
     try create(path, mode: status.mode, owner: (status.owner, status.group), isDurable: isDurable) {
       copy throws(InstallerError) in
-      try pieces(of: source) { piece throws(InstallerError) in try write(piece, to: copy, path) }
+      try readChunks(of: source) { piece throws(InstallerError) in try write(piece, to: copy, path) }
       _ = calls.changeTime(copy, status.modified)
     }
   }
 
-  func giveFolder(_ path: String, rightsOf status: NodeStatus) throws(InstallerError) {
+  func setOwnerAndMode(ofDirectory path: String, from status: NodeStatus) throws(InstallerError) {
     try inFolder(path) { folder throws(InstallerError) in
       let result: Int32 = min(
         calls.changeOwner(folder, status.owner, status.group), calls.changeMode(folder, status.mode))

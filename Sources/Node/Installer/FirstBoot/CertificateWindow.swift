@@ -1,21 +1,22 @@
 internal import Encodings
 
 /// When a certificate is valid: the one thing that the node itself reads of X.509 (RFC 5280, 4.1), in DER.
-struct CertificateWindow {
+struct CertificateValidity {
   /// Seconds since 1970.
-  var start: Int
-  var end: Int
+  var notBefore: Int
+  var notAfter: Int
 
   /// `nil` where the bytes are no certificate.
   init?(der: [UInt8]) {
     var file = DERReader(der[...])
-    guard var outer = file.enter(0x30), var body = outer.enter(0x30) else { return nil }
+    guard var outer = file.readElement(tag: 0x30), var body = outer.readElement(tag: 0x30) else { return nil }
     // The version, if there is one; number, algorithm and issuer.
-    if body.next == 0xa0 { _ = body.enter(0xa0) }
-    guard body.enter(0x02) != nil, body.enter(0x30) != nil, body.enter(0x30) != nil,
-      var validity = body.enter(0x30), let start = validity.time(), let end = validity.time()
+    if body.nextTag == 0xa0 { _ = body.readElement(tag: 0xa0) }
+    guard body.readElement(tag: 0x02) != nil, body.readElement(tag: 0x30) != nil,
+      body.readElement(tag: 0x30) != nil,
+      var validity = body.readElement(tag: 0x30), let start = validity.time(), let end = validity.time()
     else { return nil }
-    (self.start, self.end) = (start, end)
+    (self.notBefore, self.notAfter) = (start, end)
   }
 }
 
@@ -25,10 +26,10 @@ struct DERReader {
 
   init(_ bytes: ArraySlice<UInt8>) { self.bytes = bytes }
 
-  var next: UInt8? { bytes.first }
+  var nextTag: UInt8? { bytes.first }
 
   /// The content of the next element, which must have this tag; the reader goes on behind it.
-  mutating func enter(_ tag: UInt8) -> DERReader? {
+  mutating func readElement(tag: UInt8) -> DERReader? {
     guard bytes.first == tag, bytes.count >= 2 else { return nil }
     var start = bytes.startIndex + 2
     var length = Int(bytes[start - 1])
@@ -47,7 +48,7 @@ struct DERReader {
   /// UTCTime or GeneralizedTime, with seconds and in UTC as RFC 5280 asks for.
   mutating func time() -> Int? {
     let isShort = bytes.first == 0x17
-    guard let content = enter(isShort ? 0x17 : 0x18) else { return nil }
+    guard let content = readElement(tag: isShort ? 0x17 : 0x18) else { return nil }
     var digits = Array(content.bytes)
     guard digits.popLast() == 90, digits.count == (isShort ? 12 : 14),
       digits.allSatisfy({ (48...57).contains($0) })

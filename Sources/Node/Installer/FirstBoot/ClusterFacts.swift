@@ -2,7 +2,7 @@ internal import Bundles
 internal import Encodings
 
 /// `cluster-config.json`, held against nix/cluster-config.schema.json by hand: a node has no validator.
-struct ClusterFacts {
+struct ClusterConfiguration {
   /// A clustered service.
   struct Member {
     var leader: String
@@ -75,14 +75,14 @@ struct ClusterFacts {
   }
 
   private static func endpoint(_ name: String, _ text: String) throws(ConfigurationFault) -> String {
-    guard WebAddress.hostAndPort(text) != nil else {
+    guard WebAddress.parseEndpoint(text) != nil else {
       throw ConfigurationFault("\(name): '\(text)' is not of the form HOST:PORT")
     }
     return text
   }
 }
 
-extension ClusterFacts {
+extension ClusterConfiguration {
   /// The service that the facts at the top are about: the one without a list of its own, or else the one whose leader has
   /// this port. `nil` if several fit.
   func primary(in plan: FirstBootPlan) -> String? {

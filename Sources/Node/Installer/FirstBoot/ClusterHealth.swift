@@ -7,7 +7,7 @@ internal import InstallerCalls
 struct ClusterHealth {
   let run: FirstBootRun
   let plan: FirstBootPlan
-  let facts: ClusterFacts?
+  let facts: ClusterConfiguration?
 
   private struct State {
     var services: [(name: String, isLive: Bool, isReady: Bool, reason: String?)] = []
@@ -132,10 +132,10 @@ struct ClusterHealth {
     var reason = ""
     for var client in WebClient.distinct(run.clients(plan, facts) + [run.client()], for: webhook) {
       client.identity = nil
-      switch client.send(WebRequest(url: webhook, method: "POST", body: report.compact), seconds: 10) {
+      switch client.send(WebRequest(url: webhook, method: "POST", body: report.compact), timeoutSeconds: 10) {
       case .status(200...299, _, _): return
       case .status(let status, _, _): reason = "HTTP \(status)"
-      case .failure(let failure): reason = failure.kind
+      case .failure(let failure): reason = failure.summary
       }
     }
     run.console.log(.warning, "cannot send the report: \(reason)")

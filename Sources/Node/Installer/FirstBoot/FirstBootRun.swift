@@ -63,12 +63,12 @@ struct FirstBootRun {
   }
 
   /// cluster-config.json: the unit's credential, or where the plan says.
-  private func facts(_ known: FirstBootPlan?) throws(ConfigurationFault) -> ClusterFacts {
+  private func facts(_ known: FirstBootPlan?) throws(ConfigurationFault) -> ClusterConfiguration {
     if let credentials = options.credentialsDirectory {
       let file = calls.openNamed(credentials + "/cluster-config", isFolder: false)
       if file >= 0 {
         defer { _ = calls.close(file) }
-        return try ClusterFacts(reading: try content(of: file))
+        return try ClusterConfiguration(reading: try content(of: file))
       }
     }
     let plan = if let known { known } else { try plan() }
@@ -76,7 +76,7 @@ struct FirstBootRun {
       throw ConfigurationFault("first-boot.json names no cluster_config")
     }
     let relative = path.utf8.first == 47 ? String(path.dropFirst()) : path
-    return try ClusterFacts(reading: try read(relative))
+    return try ClusterConfiguration(reading: try read(relative))
   }
 
   private func content(of file: Int32) throws(ConfigurationFault) -> [UInt8] {
@@ -137,7 +137,7 @@ struct FirstBootRun {
 
   /// The clients for this node's servers, to be tried in turn: what cluster-config.json says, then the node's other
   /// certificates, and without either one for each authority that the node knows.
-  func clients(_ plan: FirstBootPlan, _ facts: ClusterFacts?) -> [WebClient] {
+  func clients(_ plan: FirstBootPlan, _ facts: ClusterConfiguration?) -> [WebClient] {
     let configured = facts?.certificates
     let known = plan.certificates.filter { $0.certificate != configured?.certificate }
     let clients = ([configured].compactMap { $0 } + known).map { tls in

@@ -6,7 +6,7 @@ internal import InstallerCalls
 struct FirstBootStep {
   let run: FirstBootRun
   let plan: FirstBootPlan
-  let facts: ClusterFacts?
+  let facts: ClusterConfiguration?
   let service: FirstBootPlan.Service
 
   private var console: Console { run.console }
@@ -125,7 +125,9 @@ struct FirstBootStep {
   private func leaders(discovered: [String]) throws(ConfigurationFault) -> [String] {
     let configured = try facts?.leader(of: service, in: plan)
     let isChanged =
-      (service.join?.leader).map { built in configured.map { !ClusterFacts.isSame($0, built) } ?? false }
+      (service.join?.leader).map { built in
+        configured.map { !ClusterConfiguration.isSame($0, built) } ?? false
+      }
       ?? false
     if let built = service.join?.leader, let configured, isChanged, run.options.leaderRecords == nil {
       console.log(
@@ -149,7 +151,7 @@ struct FirstBootStep {
   private func leadersInDNS() -> [String] {
     guard let leaderRecords else { return [] }
     let scheme = (service.join?.leader).flatMap { WebAddress($0)?.scheme } ?? "https"
-    return NameTable(tree: run.tree).leaders(leaderRecords, scheme: scheme)
+    return NameResolver(tree: run.tree).leaders(leaderRecords, scheme: scheme)
   }
 
   // MARK: First accounts
@@ -211,8 +213,8 @@ struct FirstBootStep {
         if request.accepted.contains(status) { return .accepted(body) }
         if request.already.contains(status) { return .already(status) }
         reason = "HTTP \(status)"
-        words = WebClient.words(body)
-      case .failure(let failure): reason = failure.kind
+        words = WebClient.printableExcerpt(of: body)
+      case .failure(let failure): reason = failure.summary
       }
       console.log(
         .error, "\(what) failed: \(reason)",
@@ -229,10 +231,10 @@ struct FirstBootStep {
   }
 
   /// A server that one client does not trust has not been told anything: the next one asks.
-  private func answer(to request: WebRequest) -> WebClient.Answer {
-    var answer = WebClient.Answer.failure(.untrusted)
+  private func answer(to request: WebRequest) -> WebClient.Response {
+    var answer = WebClient.Response.failure(.untrusted)
     for client in clients {
-      answer = client.send(request, seconds: 10)
+      answer = client.send(request, timeoutSeconds: 10)
       guard answer == .failure(.untrusted) else { break }
     }
     return answer

@@ -1,9 +1,9 @@
 internal import InstallerCalls
 
 /// A question of the DNS by datagram (RFC 1035, RFC 2782), and reading what comes back, which is anybody's.
-struct NameQuestion {
+struct DNSQuery {
   /// What is asked for.
-  enum Kind: Int {
+  enum RecordType: Int {
     case address = 1
     case service = 33
   }
@@ -18,10 +18,10 @@ struct NameQuestion {
   }
 
   private let labels: [[UInt8]]
-  private let kind: Kind
+  private let kind: RecordType
 
   /// A name that cannot be one has no labels, and is not asked for.
-  init(_ name: String, _ kind: Kind) {
+  init(_ name: String, _ kind: RecordType) {
     var parts = name.utf8.split(separator: 46, omittingEmptySubsequences: false).map { Array($0) }
     if parts.last?.isEmpty == true { parts.removeLast() }
     let fits = parts.allSatisfy { (1...63).contains($0.count) } && name.utf8.count <= 253
@@ -44,13 +44,13 @@ struct NameQuestion {
     // A datagram may be lost, and an old server may not know the long form: asked again, as any client would.
     for question in kind == .service ? [long, query] : [query, query] {
       let answer = calls.exchange(server, port: port, question, limit: 4096, milliseconds: milliseconds / 2)
-      if let records = Self.read(answer, query, kind) { return records }
+      if let records = Self.parseResponse(answer, to: query, type: kind) { return records }
     }
     return nil
   }
 
   /// Reads an answer to a question: its number, no error, and the records of the kind.
-  static func read(_ answer: [UInt8], _ query: [UInt8], _ kind: Kind) -> [Record]? {
+  static func parseResponse(_ answer: [UInt8], to query: [UInt8], type kind: RecordType) -> [Record]? {
     guard answer.count >= query.count, answer.prefix(2).elementsEqual(query.prefix(2)), answer[2] & 0x80 != 0
     else {
       return nil

@@ -2,18 +2,18 @@ internal import Bundles
 internal import InstallerCalls
 
 /// Names to addresses, as the node has them.
-struct NameTable {
+struct NameResolver {
   let tree: NodeTree
   /// Lines of hosts(5) that the node will have.
-  var more: [UInt8] = []
+  var additionalHosts: [UInt8] = []
 
   /// Addresses of a host: itself where it is one, those of /etc/hosts, and what getent(1) finds: a static program cannot
   /// load what nsswitch.conf(5) names.
-  func addresses(_ host: String, milliseconds: Int = 5000) -> [String] {
+  func resolve(_ host: String, timeoutMilliseconds milliseconds: Int = 5000) -> [String] {
     let isAddress = host.utf8.allSatisfy { (48...57).contains($0) || $0 == 46 } || host.utf8.contains(58)
     if isAddress { return [host] }
     let name = BundleManifest.lowercased(host)
-    let listed = (lines("etc/hosts") + Self.lines(more)).filter { line in
+    let listed = (lines("etc/hosts") + Self.lines(additionalHosts)).filter { line in
       line.dropFirst().contains { BundleManifest.lowercased($0) == name }
     }
     let written = listed.compactMap { $0.first }
@@ -39,8 +39,9 @@ struct NameTable {
     if servers.isEmpty { servers = ["127.0.0.1"] }
     for server in servers.prefix(3) {
       // Not what resolv.conf(5) knows: a port, after the last colon of a name in brackets.
-      let (host, port) = server.hasPrefix("[") ? WebAddress.hostAndPort(server) ?? (server, 53) : (server, 53)
-      let found = NameQuestion(name, .service).ask(tree.calls, host, port: port, milliseconds: 4000)
+      let (host, port) =
+        server.hasPrefix("[") ? WebAddress.parseEndpoint(server) ?? (server, 53) : (server, 53)
+      let found = DNSQuery(name, .service).ask(tree.calls, host, port: port, milliseconds: 4000)
       guard let found else { continue }
       return found.sorted {
         ($0.priority, -$0.weight, $0.text, $0.port) < ($1.priority, -$1.weight, $1.text, $1.port)

@@ -6,7 +6,7 @@ internal import InstallerCalls
 struct Preflight {
   let run: FirstBootRun
   let plan: FirstBootPlan
-  let facts: ClusterFacts?
+  let facts: ClusterConfiguration?
 
   /// Bytes that the disk and the memory must have left.
   private static let (leastDisk, leastMemory) = (1 << 20, 16 << 20)
@@ -17,9 +17,9 @@ struct Preflight {
   }
 
   private func network(_ leaders: [String]) -> [String] {
-    let names = NameTable(tree: run.tree)
+    let names = NameResolver(tree: run.tree)
     let hosts = leaders.compactMap { WebAddress($0)?.host }
-    if hosts.contains(where: { !names.addresses($0).isEmpty }) { return [] }
+    if hosts.contains(where: { !names.resolve($0).isEmpty }) { return [] }
     return ["\(hosts.joined(separator: ", ")) cannot be resolved"]
   }
 
@@ -35,16 +35,16 @@ struct Preflight {
         if mode & 0o077 != 0 { problems.append("\(path) is readable by other users") }
         continue
       }
-      guard let window = PEM.firstCertificate(bytes).flatMap({ CertificateWindow(der: $0) }) else {
+      guard let window = PEM.firstCertificate(in: bytes).flatMap({ CertificateValidity(der: $0) }) else {
         problems.append("\(path) is not a certificate")
         continue
       }
       let now = run.calls.seconds()
-      if now < window.start {
-        problems.append("\(path) is not valid before \(Timestamp(secondsSince1970: window.start).text)")
+      if now < window.notBefore {
+        problems.append("\(path) is not valid before \(Timestamp(secondsSince1970: window.notBefore).text)")
       }
-      if now > window.end {
-        problems.append("\(path) expired \(Timestamp(secondsSince1970: window.end).text)")
+      if now > window.notAfter {
+        problems.append("\(path) expired \(Timestamp(secondsSince1970: window.notAfter).text)")
       }
     }
     return problems

@@ -22,10 +22,10 @@ struct Voters {
   }
 
   private let clusters: [Cluster]
-  private let names: NameTable
+  private let names: NameResolver
 
-  init(tree: NodeTree, plan: FirstBootPlan, facts: ClusterFacts?) {
-    names = NameTable(tree: tree)
+  init(tree: NodeTree, plan: FirstBootPlan, facts: ClusterConfiguration?) {
+    names = NameResolver(tree: tree)
     var clusters = facts?.clusters(in: plan) ?? []
     let known = Set(clusters.map { $0.name })
     // cluster-config.json has services; the plan of the build has groups, and a release without such a plan.
@@ -59,8 +59,8 @@ struct Voters {
   }
 
   private func takesConnections(_ endpoint: String) -> Bool {
-    guard let (host, port) = WebAddress.hostAndPort(endpoint) else { return false }
-    return names.addresses(host).contains {
+    guard let (host, port) = WebAddress.parseEndpoint(endpoint) else { return false }
+    return names.resolve(host).contains {
       names.tree.calls.connect($0, port: port, milliseconds: 1000) == 0
     }
   }

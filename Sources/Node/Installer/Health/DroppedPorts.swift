@@ -31,12 +31,12 @@ struct DroppedPorts {
   /// - Returns: Those of these that listen.
   @discardableResult
   func requireNoListeners(except changing: [String] = []) throws(InstallerError) -> [String] {
-    let sockets = try ListeningSockets.all(tree) { transport, number in
+    let sockets = try ListeningSockets.find(in: tree) { transport, number in
       ports.contains { $0.number == number && $0.transport == transport }
     }
     var listening: [String] = []
     for socket in sockets where !socket.isLoopback {
-      guard let unit = try socket.unit(among: units, tree) else { continue }
+      guard let unit = try socket.findOwningUnit(among: units, in: tree) else { continue }
       guard changing.contains(unit) else { throw Self.failure(of: unit, at: socket) }
       listening.append(unit)
     }

@@ -9,7 +9,7 @@ enum ListeningSockets {
     /// Whether only this machine reaches its address.
     let isLoopback: Bool
     /// Whether it listens on all addresses.
-    let isEverywhere: Bool
+    let isWildcard: Bool
     /// As the links in /proc/PID/fd name it.
     fileprivate let name: String
     /// The units whose processes have it open.
@@ -18,7 +18,7 @@ enum ListeningSockets {
     var owner: String? { holders.last }
 
     /// The one of these units that it belongs to.
-    func unit(among units: [String], _ tree: NodeTree) throws(InstallerError) -> String? {
+    func findOwningUnit(among units: [String], in tree: NodeTree) throws(InstallerError) -> String? {
       var holders: [String] = self.holders
       // systemd itself holds the socket of a socket unit. A row has the address, that unit, and those that it starts.
       if holders.contains("init.scope") {
@@ -43,8 +43,8 @@ enum ListeningSockets {
   }
 
   /// - Parameter isWanted: Takes a transport and a port. Finding a socket's owner reads every process.
-  static func all(
-    _ tree: NodeTree, where isWanted: (String, Int) -> Bool
+  static func find(
+    in tree: NodeTree, where isWanted: (String, Int) -> Bool
   ) throws(InstallerError) -> [Socket] {
     guard let process = try tree.link("proc/self") else { return [] }
     var found: [Socket] = []
@@ -63,7 +63,7 @@ enum ListeningSockets {
         found.append(
           Socket(
             transport: transport, port: port, isLoopback: isLoopback(address),
-            isEverywhere: address.utf8.allSatisfy { $0 == 48 }, name: "socket:[\(inode)]")
+            isWildcard: address.utf8.allSatisfy { $0 == 48 }, name: "socket:[\(inode)]")
         )
       }
     }

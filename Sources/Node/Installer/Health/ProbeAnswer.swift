@@ -1,22 +1,27 @@
 internal import Encodings
 
 /// Whether an answer over HTTP says what a probe asks for.
-enum ProbeAnswer {
+enum ByteMatcher {
   /// What differs; `nil` if every field of the JSON object has its value, and the body is the text, space around it left out.
-  static func difference(_ bytes: [UInt8], _ fields: [(key: String, value: String)], _ body: String?)
+  static func mismatch(
+    in bytes: [UInt8], expectedFields fields: [(key: String, value: String)], expectedText body: String?
+  )
     -> String?
   {
-    if let body, !trimmed(bytes[...]).elementsEqual(trimmed(Array(body.utf8)[...])) {
+    if let body,
+      !trimmingWhitespace(from: bytes[...]).elementsEqual(trimmingWhitespace(from: Array(body.utf8)[...]))
+    {
       return "the body is not \(body)"
     }
     guard !fields.isEmpty else { return nil }
     do throws(JSONError) {
       let value = try JSONReader.parse(
-        bytes, limits: JSONLimits(bytes: WebClient.limit, depth: 32, takesAnyNumber: true))
+        bytes, limits: JSONLimits(bytes: WebClient.bodySizeLimit, depth: 32, takesAnyNumber: true))
       for field in fields {
         guard let found = value[field.key].flatMap({ text($0) }) else { return "\(field.key) is missing" }
         if found != field.value {
-          return "\(field.key) is \(WebClient.words(Array(found.utf8)) ?? "empty"), not \(field.value)"
+          return
+            "\(field.key) is \(WebClient.printableExcerpt(of: Array(found.utf8)) ?? "empty"), not \(field.value)"
         }
       }
       return nil
@@ -37,14 +42,14 @@ enum ProbeAnswer {
   }
 
   /// Without white space around it.
-  static func trimmed(_ bytes: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+  static func trimmingWhitespace(from bytes: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
     var bytes = bytes.drop { $0 <= 32 }
     while let last = bytes.last, last <= 32 { bytes = bytes.dropLast() }
     return bytes
   }
 
   /// Whether bytes stand somewhere in others.
-  static func contains(_ bytes: [UInt8], _ part: [UInt8]) -> Bool {
+  static func contains(_ bytes: [UInt8], subsequence part: [UInt8]) -> Bool {
     guard let first = part.first else { return true }
     return bytes.indices.contains { index in
       bytes[index] == first && bytes[index...].starts(with: part)

@@ -19,7 +19,7 @@ struct Prober {
       let result = calls.connect(host, port: port, milliseconds: 2000)
       return result == 0 ? nil : "port \(port): \(NodeErrno(-result).text)"
     case .dns(let port, let name, let answer):
-      let found = NameQuestion(name, .address).ask(calls, host, port: port, milliseconds: 2000)
+      let found = DNSQuery(name, .address).ask(calls, host, port: port, milliseconds: 2000)
       guard let found else { return "port \(port) of \(name) does not answer" }
       guard let answer else { return found.isEmpty ? "\(name) has no address" : nil }
       return found.contains { $0.text == answer } ? nil : "\(name) is not \(answer)"
@@ -34,7 +34,9 @@ struct Prober {
         guard (probe.statuses.isEmpty ? [200] : probe.statuses).contains(status) else {
           return "\(status)" + (status == 400 ? Self.adviceOnName : "")
         }
-        return ProbeAnswer.difference(answer, fields, body).map { "\(status), but \($0)" }
+        return ByteMatcher.mismatch(in: answer, expectedFields: fields, expectedText: body).map {
+          "\(status), but \($0)"
+        }
       }
       // Without the query, which may have a token.
       let paths = (request.url == url ? [url] : [url, request.url]).map { WebAddress($0)?.path ?? "?" }
@@ -44,10 +46,10 @@ struct Prober {
 
   /// Sends a request, and changes it to the last one that redirects have led to.
   private func send(_ request: inout WebRequest, with client: WebClient, followsRedirects: Bool)
-    -> WebClient.Answer
+    -> WebClient.Response
   {
     for _ in 0...Self.redirectLimit {
-      let answer = client.send(request, seconds: 5)
+      let answer = client.send(request, timeoutSeconds: 5)
       guard followsRedirects, let next = request.redirected(by: answer) else { return answer }
       request = next
     }
@@ -59,7 +61,7 @@ struct Prober {
     _ request: inout WebRequest, followsRedirects: Bool, judging: (Int, [UInt8]) -> String?
   ) -> String? {
     var unfit: String?
-    var failure = WebFailure.untrusted
+    var failure = WebError.untrusted
     let first = request
     for client in WebClient.distinct(clients, for: first.url) {
       request = first
@@ -72,7 +74,7 @@ struct Prober {
           return found.reason
             + "; the app listens only on a loopback address, so let it listen on 0.0.0.0, or give the probe `host: localhost`"
         }
-        guard found.mayBeOfCertificates else { return unfit ?? found.reason }
+        guard found.mayBeCertificateError else { return unfit ?? found.reason }
         // A client that a server does not trust says less than one that came further.
         if failure == .untrusted { failure = found }
       }
@@ -82,9 +84,9 @@ struct Prober {
 
   /// The request is repeated, as the program may have begun to listen in between.
   private func isOnLoopbackOnly(_ request: WebRequest, _ client: WebClient) -> Bool {
-    guard let port = WebAddress(request.url)?.portOrStandard else { return false }
+    guard let port = WebAddress(request.url)?.effectivePort else { return false }
     return ["127.0.0.1", "::1"].contains { calls.connect($0, port: port, milliseconds: 500) == 0 }
-      && client.send(request, seconds: 5) == .failure(.unreachable(.refused))
+      && client.send(request, timeoutSeconds: 5) == .failure(.unreachable(.refused))
   }
 
   /// Where something answers that is bound to an address: a wildcard is this node's loopback interface as well.

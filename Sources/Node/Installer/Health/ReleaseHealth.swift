@@ -14,7 +14,7 @@ struct ReleaseHealth {
   typealias UnitState = (unit: ReleaseUnit, state: String, entered: Int?)
 
   /// All at once, as probes may take long.
-  func states(of release: InstalledRelease) -> [UnitState] {
+  func fetchUnitStates(of release: InstalledRelease) -> [UnitState] {
     manager.prefetchStatus(of: release.units.names)
     let units: [ReleaseUnit] = release.units.filter { $0.name != BundleManifest.Unit.clusterHealth }
     let histories: [UnitStatus] = units.map { manager.status(of: $0.name) }
@@ -23,7 +23,9 @@ struct ReleaseHealth {
 
   /// Every unit that should run, each asked once. Steps that are done say nothing, and the last one of a boot only repeats
   /// what is asked here.
-  func services(in states: [UnitState], _ probes: ReleaseProbes, isLive: Bool = false) -> [Service] {
+  func checkServices(in states: [UnitState], using probes: ReleaseProbes, livenessOnly isLive: Bool = false)
+    -> [Service]
+  {
     states.compactMap { unit, state, _ in
       if unit.role != .daemon,
         state == "active" || state == "inactive" && (unit.role == .job || unit.role == .step)
@@ -33,9 +35,9 @@ struct ReleaseHealth {
       guard state == "active" || state == "reloading" else {
         return Service(unit: unit.name, isLive: false, isReady: false, reason: "the unit is \(state)")
       }
-      let notLive = unit.row.live.flatMap { probes.failureReason(of: $0) }
+      let notLive = unit.definition.live.flatMap { probes.failureReason(of: $0) }
       let notReady =
-        isLive || notLive != nil ? notLive : unit.row.ready.flatMap { probes.failureReason(of: $0) }
+        isLive || notLive != nil ? notLive : unit.definition.ready.flatMap { probes.failureReason(of: $0) }
       return Service(unit: unit.name, isLive: notLive == nil, isReady: notReady == nil, reason: notReady)
     }
   }
@@ -46,7 +48,7 @@ struct ReleaseHealth {
   private static let interval: Int = 5000
 
   /// Waits until all of them are ready, and stay so for a while: the exit status of `health`.
-  func wait(_ options: HealthOptions) -> Int32 {
+  func waitUntilReady(options: HealthOptions) -> Int32 {
     let active: InstalledRelease?
     do throws(InstallerError) { active = try InstalledRelease.load(at: NodePaths.current, in: tree) } catch {
       console.log(.error, error.message)
@@ -56,7 +58,7 @@ struct ReleaseHealth {
       console.log(.error, "no release is installed")
       return 3
     }
-    let probes: ReleaseProbes = ReleaseProbes(tree, manifest: release.manifest)
+    let probes: ReleaseProbes = ReleaseProbes(tree: tree, manifest: release.manifest)
     var dropped: DroppedPorts?
     do throws(InstallerError) {
       if options.isNewRelease {
@@ -67,7 +69,7 @@ struct ReleaseHealth {
     }
     let calls = tree.calls
     let began = calls.milliseconds()
-    let deadline = began + (options.timeout.map { $0 * 1000 } ?? UnitWatch.patience * 1000)
+    let deadline = began + (options.timeout.map { $0 * 1000 } ?? UnitWatch.defaultTimeoutSeconds * 1000)
     let steady = (options.steadySeconds ?? 0) * 1000
     var since: Int?
     var breaks = 0
@@ -81,10 +83,10 @@ struct ReleaseHealth {
       let former: [UnitState] = states
       if isDue {
         manager.refreshStatus(of: release.units.names)
-        (states, asked) = (self.states(of: release), calls.milliseconds())
+        (states, asked) = (self.fetchUnitStates(of: release), calls.milliseconds())
       }
       let crash: InstallerError? = isDue && steady > 0 ? crash(in: release, since: &earlier) : nil
-      var services = services(in: states, probes, isLive: options.checksLivenessOnly)
+      var services = checkServices(in: states, using: probes, livenessOnly: options.checksLivenessOnly)
       for (old, new) in zip(former, states)
       where since != nil && new.unit.role == .daemon && old.entered != new.entered {
         guard let index = services.firstIndex(where: { $0.unit == new.unit.name && $0.isReady }) else {
@@ -118,7 +120,7 @@ struct ReleaseHealth {
       // Whoever was ready when time was up may show that it stays so.
       calls.pause(
         milliseconds: since.map { max(0, min(1000, $0 + steady - now)) }
-          ?? min(500, UnitWatch.pause(after: now - began)))
+          ?? min(500, UnitWatch.pollMilliseconds(afterWaiting: now - began)))
     }
   }
 

@@ -7,9 +7,10 @@ final class ReleaseProbes {
   private let prober: Prober
   private var blanking: SecretRedactor
 
-  init(_ tree: NodeTree, manifest: BundleManifest) {
+  init(tree: NodeTree, manifest: BundleManifest) {
     self.manifest = manifest
-    blanking = SecretRedactor(tree, paths: manifest.secrets.filter { $0.isPrivate }.map { $0.path })
+    blanking = SecretRedactor(
+      tree: tree, secretPaths: manifest.secrets.filter { $0.isPrivate }.map { $0.path })
     prober = Prober(calls: tree.calls, clients: Self.clients(tree.calls, manifest))
   }
 
@@ -24,7 +25,7 @@ final class ReleaseProbes {
     guard let reason = prober.refusal(probe) else { return nil }
     // Only the value of a field is the service's own text.
     guard case .http(_, let fields, _) = probe.kind, !fields.isEmpty else { return reason }
-    return ignoringIOErrors { () throws(InstallerError) in try blanking.blanked(reason) }
+    return ignoringIOErrors { () throws(InstallerError) in try blanking.redact(reason) }
       ?? "its answer is not the expected one"
   }
 
@@ -41,7 +42,7 @@ final class ReleaseProbes {
       return ExitCode.usage.rawValue
     }
     for probe in probes {
-      guard let reason = ReleaseProbes(tree, manifest: release.manifest).failureReason(of: probe) else {
+      guard let reason = ReleaseProbes(tree: tree, manifest: release.manifest).failureReason(of: probe) else {
         continue
       }
       console.printResult(reason)

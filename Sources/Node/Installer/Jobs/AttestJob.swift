@@ -15,19 +15,19 @@ struct AttestJob {
     let integrity = ReleaseIntegrity(of: release, in: context)
     let differences = try integrity.findDifferences()
     for difference in differences {
-      console.report(InstallerError(rule: .edit, difference.what, subject: "/" + difference.path))
+      console.report(InstallerError(rule: .edit, difference.reason, subject: "/" + difference.path))
     }
     do throws(InstallerError) {
       try integrity.requireTrusted()
     } catch {
       console.log(.warning, "this node would no longer take the active release: \(error.message)")
     }
-    let addedPaths = try WrittenFiles(context.tree, of: release).paths.prefix(Self.addedFileLimit).map {
+    let addedPaths = try WrittenFiles(in: context.tree, of: release).paths.prefix(Self.addedFileLimit).map {
       "/" + $0
     }
     if context.options.isJSON {
       let statement = DriftStatement(
-        differences: differences.map { .init(path: "/" + $0.path, what: $0.what) }, added: addedPaths)
+        differences: differences.map { .init(path: "/" + $0.path, what: $0.reason) }, added: addedPaths)
       let date = Timestamp(secondsSince1970: context.tree.calls.seconds()).text
       console.printResult(
         statement.json(node: release.manifest.target.node, digest: release.digest, date: date))

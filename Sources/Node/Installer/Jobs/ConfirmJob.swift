@@ -36,7 +36,9 @@ struct ConfirmJob {
   private func confirm(_ release: InstalledRelease) throws(InstallerError) {
     try Confirmation.clear(in: tree)
     do throws(InstallerError) {
-      try Recovery.recoverIfFailing(in: tree) { () throws(InstallerError) in try Recovery.finish(tree) }
+      try Recovery.recoverIfFailing(in: tree) { () throws(InstallerError) in
+        try Recovery.finishConfirmedTransaction(in: tree)
+      }
     } catch {
       context.console.log(
         .error, "\(release.title) is confirmed, but \(error.message): run `imagegen-install recover`")

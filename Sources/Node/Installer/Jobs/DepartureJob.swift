@@ -29,7 +29,7 @@ struct DepartureJob {
         try leaveHost()
       }
     }
-    try OwnRecords(tree: tree).removeProgram()
+    try InstallerFiles(tree: tree).removeProgram()
     console.log(
       .info, kind == .remove ? "imagegen and its services have left this host" : "imagegen has left this host"
     )
@@ -41,7 +41,7 @@ struct DepartureJob {
     var plan = DeparturePlan()
     if let release = try loadDepartingRelease() {
       switch kind {
-      case .remove: plan = try Removal(activation: activation, release: release).plan()
+      case .remove: plan = try Removal(activation: activation, release: release).makePlan()
       case .eject: plan = Ejection(activation: activation, release: release).plan
       }
     }
@@ -75,9 +75,9 @@ struct DepartureJob {
     var departure = interrupted ?? Departure(kind: kind)
     var unitError: InstallerError?
     if let release {
-      DiskReserve(tree: tree).open()
+      DiskReserve(tree: tree).enable()
       if interrupted == nil { try moveWrittenFiles(into: release) }
-      try UsedDirectories(tree: tree).record(release.manifest)
+      try UsedDirectories(tree: tree).recordDirectories(of: release.manifest)
       switch kind {
       case .remove: unitError = try Removal(activation: activation, release: release).run(&departure)
       case .eject: unitError = try Ejection(activation: activation, release: release).run(departure)
@@ -92,22 +92,22 @@ struct DepartureJob {
 
   /// Moves the files that were written into the trees of any release into the given one, or onto the host for `nil`.
   private func moveWrittenFiles(into release: InstalledRelease?) throws(InstallerError) {
-    let move = WrittenFileMove(tree, to: release)
-    try move.gather()
-    if let error = move.failure { throw error }
+    let move = WrittenFileMove(in: tree, to: release)
+    try move.moveFiles()
+    if let error = move.firstError { throw error }
   }
 
   /// Deletes the stored releases, the files that let the operator log in, and the installer's records.
   private func removeInstallerState(loginFiles: [String]) throws(InstallerError) {
     if kind == .remove {
-      context.containerImages.sweep(isLeaving: true)
+      context.containerImages.removeUnusedImages(isDeparting: true)
       UnitHolds(context: context).releaseAll()
     }
-    try context.confinement.withdraw()
-    let records = OwnRecords(tree: tree)
-    try records.removeReleases(kind)
+    try context.confinement.removeReleaseRules()
+    let records = InstallerFiles(tree: tree)
+    try records.removeReleases(for: kind)
     for path in loginFiles where try tree.hasDirectories(above: path) { try tree.remove(path) }
-    try CreatedDirectories(tree: tree).prune(beside: nil)
+    try CreatedDirectories(tree: tree).removeEmptyDirectories(notNeededBy: nil)
     if managesRunningUnits {
       context.serviceManager.attempt(["daemon-reload"])
       do throws(InstallerError) {
@@ -116,6 +116,6 @@ struct DepartureJob {
         console.log(.warning, error.message)
       }
     }
-    try records.removeRest()
+    try records.removeRemainingRecords()
   }
 }

@@ -13,7 +13,7 @@ struct FillJob {
     if let unknown = paths.first(where: { !renderedPaths.contains($0) }) {
       throw InstallerError(.layout, "\(release.title) does not make \(unknown)")
     }
-    DiskReserve(tree: context.tree).open()
+    DiskReserve(tree: context.tree).enable()
     let relativePaths = paths.map { String($0.dropFirst()) }
     try RenderedFiles(tree: context.tree, release: release).render(relativePaths, isFinal: true)
   }

@@ -14,7 +14,7 @@ struct GarbageCollectionJob {
         return .done
       }
       try context.tree.remove(NodePaths.staged)
-      let removedPaths = try ReleaseTransaction(context.tree).removeUnusedReleases(keepsEarlier: false)
+      let removedPaths = try ReleaseTransaction(context.tree).removeUnusedReleases(keepingEarlier: false)
       for path in removedPaths { context.console.printResult("removed /\(path)") }
       context.releases.refillDiskReserve()
       return .done

@@ -11,6 +11,6 @@ struct HealthJob {
       return FirstBootCommand.health.misconfigurationStatus
     }
     let health = ReleaseHealth(tree: context.tree, manager: context.serviceManager, console: context.console)
-    return health.wait(options)
+    return health.waitUntilReady(options: options)
   }
 }

@@ -11,8 +11,8 @@ struct HoldJob {
 
   func run() throws(InstallerError) {
     try context.requireRootUser()
-    let lease = try Lease.change(context.tree, run: rolloutID, seconds: seconds)
-    let status = lease?.status(context.tree.calls)
+    let lease = try Lease.update(in: context.tree, rolloutID: rolloutID, seconds: seconds)
+    let status = lease?.status(calls: context.tree.calls)
     if context.options.isJSON {
       context.console.printResult(status?.json ?? .object([:]))
     } else {

@@ -55,7 +55,7 @@ struct InstallJob {
   /// Records that the release's databases are present on this node, as they may serve from the switch on.
   private func recordDatabases(of release: InstalledRelease) throws(InstallerError) {
     var record = try RestoreRecord(tree)
-    try record.noteDatabases(of: release.manifest)
+    try record.markDatabasesPresent(of: release.manifest)
   }
 
   /// Keeps the changed units from starting until their data is restored. From the switch on, a boot would start them.
@@ -71,6 +71,6 @@ struct InstallJob {
   private func revokeRemovedKeys(
     from old: InstalledRelease?, to new: InstalledRelease
   ) throws(InstallerError) {
-    try OwnKeyFiles.revoke(old?.manifest.logins(notIn: new.manifest) ?? [], in: tree)
+    try AuthorizedKeys.revoke(old?.manifest.logins(notIn: new.manifest) ?? [], in: tree)
   }
 }

@@ -17,11 +17,11 @@ struct MissingContentJob {
         try context.tree.list(NodePaths.lists(of: release.id))
       }
       let lists = (names ?? []).compactMap { SHA256Digest($0) }
-      for digest in lists where missing.contains(digest) && keptBlobs.list(digest) != nil {
+      for digest in lists where missing.contains(digest) && keptBlobs.findList(withDigest: digest) != nil {
         missing.remove(digest)
       }
     }
-    keptBlobs.each(of: missing) { _, digest, _ in missing.remove(digest) }
+    keptBlobs.forEachFile(withDigestIn: missing) { _, digest, _ in missing.remove(digest) }
     context.console.writeOutput(
       requested.filter(missing.contains).flatMap { Array($0.description.utf8) + [ASCII.newline] })
   }

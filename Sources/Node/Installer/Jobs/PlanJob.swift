@@ -40,7 +40,8 @@ struct PlanJob {
   private func findMissingBlobs(of manifest: BundleManifest) throws(InstallerError) -> [String] {
     let keptBlobs = try context.releases.loadKeptBlobs()
     let missing = manifest.files.filter { file in
-      file.tree == nil ? keptBlobs.copy(of: file) == nil : keptBlobs.list(file.digest) == nil
+      file.tree == nil
+        ? keptBlobs.findCopy(of: file) == nil : keptBlobs.findList(withDigest: file.digest) == nil
     }
     return Set(missing.map { $0.digest.description }).sorted()
   }

@@ -18,9 +18,9 @@ struct RecoverJob {
   private func recoverUnits(after outcome: RecoveryOutcome) throws(InstallerError) -> ExitCode {
     let activation = Activation(context: context, options: activationOptions)
     let release = try context.releases.loadActive()
-    let wasInterrupted = outcome == .old || outcome == .new || !context.unsettledUnits.isEmpty
+    let wasInterrupted = outcome == .undone || outcome == .finished || !context.unsettledUnits.isEmpty
     if wasInterrupted {
-      let hasNewRelease = outcome == .new || outcome == .unconfirmed
+      let hasNewRelease = outcome == .finished || outcome == .unconfirmed
       return activation.ensureRunning(release, successStatus: hasNewRelease ? .recoveredNew : .recoveredOld)
     }
     guard context.isRunningSystem, context.options.managesUnits,

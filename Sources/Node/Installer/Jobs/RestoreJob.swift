@@ -39,7 +39,7 @@ struct RestoreJob {
       }
       try script.transferOwnership(of: data.filter { $0.unit == nil }.map { $0.name }, toServicesOf: release)
       var record = try RestoreRecord(tree)
-      try record.set(data) { $0.unit == nil ? .restored : .present }
+      try record.setState(of: data) { $0.unit == nil ? .restored : .present }
       return .done
     }
   }
@@ -53,7 +53,7 @@ struct RestoreJob {
 
   /// Returns the named data whose restore was ordered and has not succeeded yet.
   private func findUnrestoredData(of release: InstalledRelease) throws(InstallerError) -> [RestorableData] {
-    try RestoreRecord(tree).unfinished(for: release).filter { names.contains($0.name) }
+    try RestoreRecord(tree).unfinishedRestores(for: release).filter { names.contains($0.name) }
   }
 
   /// Stops the units of packages that run by themselves in these directories, as they would overwrite the restored files.
@@ -65,7 +65,7 @@ struct RestoreJob {
     let serving = active?.id == release.id ? [] : active?.units.names ?? []
     let spared = serving + [BundleManifest.HostChanges.sshUnit]
     let writers = release.units.filter { unit in
-      guard unit.row.isExisting, !spared.contains(unit.name) else { return false }
+      guard unit.definition.isExisting, !spared.contains(unit.name) else { return false }
       let dropInPath = NodePaths.unitDirectory + BundleManifest.Unit.dropIn(of: unit.name)
       let dropIn = release.readFile(at: dropInPath, in: tree) ?? []
       return UnitText.writablePaths(in: dropIn).contains { path in data.contains { $0.name == path } }

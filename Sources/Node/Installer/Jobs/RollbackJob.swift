@@ -18,7 +18,7 @@ struct RollbackJob {
     guard try context.hasStateDirectory() else {
       throw InstallerError(.layout, "there is no previous release")
     }
-    DiskReserve(tree: tree).open()
+    DiskReserve(tree: tree).enable()
     if options.waitsForConfirmation { return try unconfirmedRollback.runAfterCountdown() }
     return try ExclusiveAccess(context: context).run { _ throws(InstallerError) in
       defer { context.releases.refillDiskReserve() }
@@ -113,9 +113,9 @@ struct RollbackJob {
     let newSecrets = try history.readSecrets(replacedSince: target, in: tree)
     let staying = Array(history.dropFirst(options.isPermanent ? 1 : 0))
     let earlierIDs = staying.kept(beside: target.manifest).map { $0.id }
-    let adapted = try TreeLinks.adapt(target, in: tree, after: history[0])
+    let adapted = try TreeLinks.updateRecord(of: target, in: tree, replacing: history[0])
     guard !newSecrets.isEmpty || options.target != nil else { return (adapted, nil) }
-    if try DiskReserve(tree: tree).isShort(for: target) {
+    if try DiskReserve(tree: tree).lacksSpace(toCopy: target) {
       return (try updateInPlace(target, newSecrets: newSecrets, earlierIDs: earlierIDs), nil)
     }
     let copy = try ReleaseCopy(of: adapted, newSecrets: newSecrets, earlierIDs: earlierIDs, in: context)
@@ -130,7 +130,7 @@ struct RollbackJob {
     for secret in release.manifest.secrets {
       guard let value = newSecrets[secret.path] else { continue }
       let path = NodePaths.stored(secret.path, in: release.id)
-      guard let owner = accounts.owner(secret.owner) else {
+      guard let owner = accounts.owner(named: secret.owner) else {
         throw InstallerError(failedTo: "find the owner of", path: path, errno: .missing)
       }
       try tree.makeDirectories(NodePaths.parent(of: path))

@@ -22,7 +22,7 @@ struct SecretsJob {
         return .done
       }
       let inspection = Inspection(ofNewSecrets: newSecrets, for: active, in: context)
-      try CertificateChecks(inspection: inspection).run(areRenewed: true)
+      try CertificateChecks(inspection: inspection).run(isRenewal: true)
       let verdict = CheckVerdict.report(inspection.findings, in: context)
       guard verdict.isAccepted else { return verdict.status }
       return try install(newSecrets, in: active)

@@ -33,17 +33,19 @@ struct StageJob {
   private func stage(_ prepared: PreparedRelease, beside active: InstalledRelease?) throws(InstallerError) {
     let transaction = ReleaseTransaction(context.tree)
     do throws(InstallerError) {
-      try transaction.log.begin([.begin(old: active?.id ?? "-", new: prepared.release.id, stages: true)])
-      try transaction.dropStaged()
+      try transaction.log.begin([
+        .begin(oldID: active?.id ?? "-", newID: prepared.release.id, stagesRelease: true)
+      ])
+      try transaction.removeStagedPointer()
       try prepared.write()
-      try transaction.keepStaged(prepared.release.id)
+      try transaction.finishStaging(releaseID: prepared.release.id)
     } catch {
       let checkpoint = Checkpoint(activeRelease: active, in: context)
       throw checkpoint.rollBack(after: error, releasingUnitHolds: options.dataChoice == .restore)
     }
     // A rollout shows the warnings of this step, and not those of a switch that succeeds.
     if context.options.skips(.edit) {
-      try UnlistedTrees(context: context).save(beside: prepared.release, isDryRun: true)
+      try UnlistedTrees(context: context).save(borrowingListsFrom: prepared.release, isDryRun: true)
     }
   }
 

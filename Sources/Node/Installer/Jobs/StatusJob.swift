@@ -53,7 +53,7 @@ struct StatusJob {
         unless you run `imagegen-install confirm \(confirmation.releaseID.prefix(InstalledRelease.shortIDLength))`
         """)
     }
-    if let lease = state.lease { console.log(.info, lease.busyError(tree.calls).message) }
+    if let lease = state.lease { console.log(.info, lease.busyError(calls: tree.calls).message) }
     switch state.otherRun {
     case .ended: break
     case .interrupted: console.log(.warning, "a run was interrupted; run `imagegen-install recover`")

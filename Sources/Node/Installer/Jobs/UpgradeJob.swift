@@ -12,7 +12,9 @@ struct UpgradeJob {
       }
       try context.releases.requireNoPendingConfirmation()
       printResult(try packages.upgrade())
-      if let release = try context.releases.loadActive() { try packages.check(readSources(of: release)) }
+      if let release = try context.releases.loadActive() {
+        try packages.validateSources(readSources(of: release))
+      }
       return .done
     }
   }

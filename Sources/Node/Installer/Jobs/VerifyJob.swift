@@ -28,7 +28,7 @@ struct VerifyJob {
           omitted.insert(content.digest)
         }
       }
-      guard try context.releases.loadKeptBlobs().paths(of: omitted).count == omitted.count else {
+      guard try context.releases.loadKeptBlobs().findCopies(of: omitted).count == omitted.count else {
         throw KeptBlobs.missingFileError(for: tree.path)
       }
     }

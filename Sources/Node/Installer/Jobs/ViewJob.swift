@@ -18,7 +18,7 @@ struct ViewJob {
     let staged = try InstalledRelease.load(at: NodePaths.staged, in: context.tree)
     if let staged, staged.id.hasPrefix(releaseID) {
       let layers = layersDirectory.map { String($0.dropFirst()) }
-      try ReleaseView(tree: context.tree, active: active, staged: staged, kept: layers).enter()
+      try ReleaseView(tree: context.tree, active: active, staged: staged, persistentDirectory: layers).enter()
     } else if active?.id.hasPrefix(releaseID) != true {
       throw InstallerError(
         .layout, "\(releaseID) is neither staged nor active", help: "run `imagegen-install stage BUNDLE`")

@@ -16,15 +16,17 @@ struct ExclusiveAccess {
     try context.requireRootUser()
     try requireProtectedDirectories()
     try requireOwnStateFiles()
-    if !ignoresLease, let lease = try Lease.current(tree), lease.run != context.options.rolloutID {
-      throw lease.busyError(tree.calls)
+    if !ignoresLease, let lease = try Lease.loadCurrent(in: tree),
+      lease.rolloutID != context.options.rolloutID
+    {
+      throw lease.busyError(calls: tree.calls)
     }
     try createStateDirectories()
     return try InstallerLock(tree: tree).withLock { () throws(InstallerError) in
       try Departure.requireNone(in: tree, except: departure)
       let outcome = try recoverFiles()
       try logRecovery(outcome)
-      defer { if departure == nil { context.containerImages.sweep() } }
+      defer { if departure == nil { context.containerImages.removeUnusedImages() } }
       return try work(outcome)
     }
   }
@@ -80,7 +82,7 @@ struct ExclusiveAccess {
   /// Finishes or undoes an interrupted transaction. If that fails, the services that it had stopped start anyway.
   private func recoverFiles() throws(InstallerError) -> RecoveryOutcome {
     do throws(InstallerError) {
-      return try Recovery.run(tree)
+      return try Recovery.run(in: tree)
     } catch {
       if context.options.managesUnits, !context.unsettledUnits.isEmpty {
         IdleUnits(context: context).startWithoutWaiting()
@@ -90,8 +92,8 @@ struct ExclusiveAccess {
   }
 
   private func logRecovery(_ outcome: RecoveryOutcome) throws(InstallerError) {
-    guard outcome == .old || outcome == .new else { return }
-    let action = outcome == .old ? "undid" : "finished"
+    guard outcome == .undone || outcome == .finished else { return }
+    let action = outcome == .undone ? "undid" : "finished"
     let title = try context.releases.loadActiveTitle()
     context.console.log(.warning, "\(action) an interrupted run; installed: \(title)")
   }

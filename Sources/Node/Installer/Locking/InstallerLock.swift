@@ -31,14 +31,14 @@ struct InstallerLock {
   }
 
   /// What the last run is doing.
-  enum Run {
+  enum RunState {
     case ended, interrupted, running
     /// This user may not see the lock.
     case unknown
   }
 
   /// Looks while it holds the lock for a moment: what a run has left behind counts only if no run is under way.
-  func run() throws(InstallerError) -> Run {
+  func readRunState() throws(InstallerError) -> RunState {
     let file = tree.calls.openFile(tree.root, NodePaths.lock)
     if file == -NodeErrno.missing.number { return .ended }
     let result = file < 0 ? file : tree.calls.tryLock(file)

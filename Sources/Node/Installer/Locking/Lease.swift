@@ -5,13 +5,15 @@ internal import InstallerCalls
 /// Which rollout a node belongs to for a while, so that two operators, or one and a CI job, do not change it in turns. It ends
 /// by itself, and with the machine's next start.
 struct Lease {
-  let run: String
+  let rolloutID: String
   /// Seconds since 1970, for people.
   let since: Int
   /// By the clock of this boot, in milliseconds.
   let end: Int
 
-  private init(run: String, since: Int, end: Int) { (self.run, self.since, self.end) = (run, since, end) }
+  private init(run: String, since: Int, end: Int) {
+    (self.rolloutID, self.since, self.end) = (run, since, end)
+  }
 
   private init?(_ bytes: [UInt8]) {
     let words = bytes.split { $0 == 32 || $0 == 10 }.map { String(decoding: $0, as: UTF8.self) }
@@ -29,7 +31,7 @@ struct Lease {
   }
 
   /// Who holds the node now.
-  static func current(_ tree: NodeTree) throws(InstallerError) -> Lease? {
+  static func loadCurrent(in tree: NodeTree) throws(InstallerError) -> Lease? {
     guard try tree.status("run/imagegen")?.kind == .directory,
       let bytes = try tree.read(NodePaths.lease, limit: 512),
       let lease = Lease(bytes), lease.end > tree.calls.milliseconds()
@@ -39,14 +41,15 @@ struct Lease {
 
   /// Takes or renews the lease, or gives it back where `seconds` is `nil`. An installation may run meanwhile: the file has a lock
   /// of its own.
-  static func change(_ tree: NodeTree, run: String, seconds: Int?) throws(InstallerError) -> Lease? {
+  static func update(in tree: NodeTree, rolloutID run: String, seconds: Int?) throws(InstallerError) -> Lease?
+  {
     guard try tree.status("run")?.kind == .directory else {
       throw InstallerError(failedTo: "open", path: "run", errno: .missing)
     }
     try tree.makeDirectories(NodePaths.parent(of: NodePaths.lease))
     return try InstallerLock(tree: tree, path: NodePaths.lease).withLock { () throws(InstallerError) in
-      let holder = try current(tree)
-      if let holder, holder.run != run { throw holder.busyError(tree.calls) }
+      let holder = try loadCurrent(in: tree)
+      if let holder, holder.rolloutID != run { throw holder.busyError(calls: tree.calls) }
       guard let seconds else {
         if holder != nil { try write([], tree) }
         return nil
@@ -73,19 +76,21 @@ struct Lease {
   }
 
   /// Returns the error for a run that does not hold the lease.
-  func busyError(_ calls: any InstallerCalls) -> InstallerError {
+  func busyError(calls: any InstallerCalls) -> InstallerError {
     InstallerError(
       .busy,
-      "\(run) holds this node since \(Timestamp(secondsSince1970: since).text), for another \(secondsLeft(calls)) s",
-      help: "wait, use --run \(run) if that is your run, or end it with `imagegen-install hold --end \(run)`")
+      "\(rolloutID) holds this node since \(Timestamp(secondsSince1970: since).text), for another \(secondsLeft(calls)) s",
+      help:
+        "wait, use --run \(rolloutID) if that is your run, or end it with `imagegen-install hold --end \(rolloutID)`"
+    )
   }
 
   private func secondsLeft(_ calls: any InstallerCalls) -> Int {
     (max(0, end - calls.milliseconds()) + 999) / 1000
   }
 
-  func status(_ calls: any InstallerCalls) -> InstallerStatus.Lease {
+  func status(calls: any InstallerCalls) -> InstallerStatus.Lease {
     InstallerStatus.Lease(
-      run: run, since: Timestamp(secondsSince1970: since).text, seconds: secondsLeft(calls))
+      run: rolloutID, since: Timestamp(secondsSince1970: since).text, seconds: secondsLeft(calls))
   }
 }

@@ -15,7 +15,7 @@ struct InstallPlanner {
   func makePlan() throws(InstallerError) -> ReleasePlan {
     let overwrittenEntries = incoming.options.overwrittenEntries
     let editedPaths = try findRepairedEdits()
-    let overwrittenPaths = OverwrittenLines.files(of: bundle.manifest, with: overwrittenEntries).map {
+    let overwrittenPaths = OverwrittenLines.files(of: bundle.manifest, keepingAnyOf: overwrittenEntries).map {
       $0.path
     }
     let effects = SwitchEffects(context: context, old: active)
@@ -100,7 +100,7 @@ struct InstallPlanner {
 
   /// Lists the units that read the overwritten files as restarting, and no longer as reloading.
   private func addRestarts(forOverwritten paths: [String], to plan: inout ReleasePlan) {
-    let restarts = Set(plan.restarts + OverwrittenLines.restarts(for: paths, in: bundle.manifest))
+    let restarts = Set(plan.restarts + OverwrittenLines.unitsToRestart(for: paths, in: bundle.manifest))
     plan.restarts = restarts.sorted()
     plan.reloads = plan.reloads.filter { !restarts.contains($0) }
   }
@@ -109,10 +109,10 @@ struct InstallPlanner {
   private func addPackageChanges(to plan: inout ReleasePlan) throws(InstallerError) {
     let inspection = Inspection(of: incoming, active: active, newSecrets: [:], isStaged: false)
     plan.packages = try DistributionChecks(inspection: inspection).findMissingPackages()
-    guard let forecast = context.findPackageManager()?.forecast(plan.packages) else { return }
+    guard let forecast = context.findPackageManager()?.simulateInstallation(of: plan.packages) else { return }
     plan.dependencies = forecast.dependencies
     plan.removedPackages = forecast.removals
-    plan.aptObstacle = forecast.obstacle
+    plan.aptObstacle = forecast.errorMessage
   }
 }
 

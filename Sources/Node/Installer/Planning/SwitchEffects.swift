@@ -17,7 +17,7 @@ struct SwitchEffects {
     plan.reloads = change.reloads
     plan.stops = Set(change.stops + masked).subtracting(returning).sorted()
     plan.stayingPackages = (old?.manifest.host.packages ?? []).filter { !new.host.packages.contains($0) }
-    KernelSettings(tree: tree).describe(
+    KernelSettings(tree: tree).describeChanges(
       from: old?.manifest.kernelSettings ?? [], to: new.kernelSettings, in: &plan)
     plan.granted = new.logins(notIn: old?.manifest).map { "\($0.user): \($0.label)" }
     plan.revoked = (old?.manifest.logins(notIn: new) ?? []).map { "\($0.user): \($0.label)" }
@@ -41,7 +41,7 @@ struct SwitchEffects {
   /// Returns the units that the release gives back to the host or to their package, and that restart instead of stopping.
   private func findReturningUnits(stopping: [String], leadingTo new: BundleManifest) -> [String] {
     // A unit that no service names any more keeps running for as long as the release has its package.
-    let packageLinks = context.findPackageManager()?.enabling(of: new.host.packages) ?? [:]
+    let packageLinks = context.findPackageManager()?.enablingLinks(of: new.host.packages) ?? [:]
     let packageUnits = packageLinks.keys.map(NodePaths.lastComponent).filter(stopping.contains)
     let givenUp = stopping + (old?.manifest.host.masks ?? [])
     return Set(context.hostUnits.load() + packageUnits).sorted().filter { unit in

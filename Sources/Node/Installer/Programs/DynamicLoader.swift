@@ -6,7 +6,7 @@ struct DynamicLoader {
   final class Object {
     let location: PlannedFileSystem.Location
     /// The headers, or `nil` if the file was too large to read.
-    let file: ElfFile?
+    let file: ELFFile?
     /// The object that first asked for this one, or `nil` for the program.
     let requester: Object?
     /// The value of `$ORIGIN`. For a library, links in the path by which it was found are not resolved.
@@ -19,7 +19,7 @@ struct DynamicLoader {
       return text.components(separatedBy: ":")
     }
 
-    init(_ file: ElfFile?, at location: PlannedFileSystem.Location, foundAt path: String, requester: Object?)
+    init(_ file: ELFFile?, at location: PlannedFileSystem.Location, foundAt path: String, requester: Object?)
     {
       self.file = file
       self.location = location
@@ -64,7 +64,7 @@ struct DynamicLoader {
     }
     var index = 0
     while index < objects.count {
-      for name in objects[index].file?.needed ?? [] { try load(name, for: objects[index]) }
+      for name in objects[index].file?.neededLibraries ?? [] { try load(name, for: objects[index]) }
       index += 1
     }
   }
@@ -92,8 +92,8 @@ struct DynamicLoader {
     var library = objects.first { $0.names.contains(name) }
     if library == nil { library = try search(for: name, requester: requester) }
     // The loader only warns about a library that has no versions at all.
-    guard let defined = library?.file?.defined, !defined.isEmpty else { return }
-    for version in requester.file?.versions ?? []
+    guard let defined = library?.file?.definedVersions, !defined.isEmpty else { return }
+    for version in requester.file?.neededVersions ?? []
     where version.library == name && !defined.contains(version.name) {
       failures.append(Failure(library: name, requester: requester, cause: .missingVersion(version.name)))
     }
@@ -103,7 +103,7 @@ struct DynamicLoader {
     for path in candidates(for: name, requester: requester) {
       let location = try reader.files.locate(path)
       guard location.entry != nil else { continue }
-      var file: ElfFile?
+      var file: ELFFile?
       switch try reader.format(of: location) {
       case .elf(let headers) where headers.machine == system.machine: file = headers
       case .elf, .elf32: continue

@@ -1,11 +1,11 @@
 /// What an ELF file asks of the machine that loads it (elf(5)); read within the file's bounds, 64 bits, little-endian.
-struct ElfFile {
+struct ELFFile {
   /// `e_machine`: 62 is x86-64, 183 is AArch64.
   var machine = 0
   /// The loader, where there is one.
   var interpreter: String?
   /// Libraries, by name.
-  var needed: [String] = []
+  var neededLibraries: [String] = []
   /// `DT_RPATH`: directories, separated by colons, that also apply to the libraries that this file loads.
   var rpath: String?
   /// `DT_RUNPATH`: directories that apply only to this file's own libraries. It disables `rpath`.
@@ -16,11 +16,11 @@ struct ElfFile {
   /// The value of `DT_FLAGS_1`.
   private var flags: Int = 0
   /// Versions of symbols that it needs, by the library that is to have them.
-  var versions: [(library: String, name: String)] = []
+  var neededVersions: [(library: String, name: String)] = []
   /// The level of x86-64 that it was compiled for, 1 to 4; 0 where it does not say.
   var processorLevel = 0
   /// Versions of symbols that it has itself.
-  var defined: [String] = []
+  var definedVersions: [String] = []
 
   /// Whether the file is meant to be loaded by a program, and is not a position-independent program (`DF_1_PIE`).
   var isLibrary: Bool { isSharedObject && interpreter == nil && flags & 0x800_0000 == 0 }
@@ -122,7 +122,7 @@ struct ElfFile {
     for (tag, offset) in strings {
       guard let value = text(offset) else { throw Damage() }
       switch tag {
-      case 1: needed.append(value)
+      case 1: neededLibraries.append(value)
       case 14: soname = value
       case 15: rpath = value
       default: runpath = value
@@ -141,7 +141,7 @@ struct ElfFile {
       for _ in 0..<min(Self.listLimit, Self.number(row, 2, 2)) {
         guard let need = read(inner, 16), let name = text(Self.number(need, 8, 4)) else { throw Damage() }
         // A weak one (flag 2) may be missing.
-        if Self.number(need, 4, 2) & 2 == 0 { versions.append((library, name)) }
+        if Self.number(need, 4, 2) & 2 == 0 { neededVersions.append((library, name)) }
         inner += Self.number(need, 12, 4)
       }
       let next = Self.number(row, 12, 4)
@@ -160,7 +160,7 @@ struct ElfFile {
       guard let row = read(offset, 20), let own = read(offset + Self.number(row, 12, 4), 8),
         let name = text(Self.number(own, 0, 4))
       else { throw Damage() }
-      defined.append(name)
+      definedVersions.append(name)
       let next = Self.number(row, 16, 4)
       guard next != 0 else { return }
       offset += next

@@ -44,8 +44,8 @@ struct PathTrust {
 
   private func otherWriter(of status: NodeStatus) -> String? {
     if status.mode & 0o002 != 0 { return "every user" }
-    if status.owner != 0, status.owner != accounts.owner(user)?.user {
-      return "user " + (accounts.name(of: status.owner) ?? "\(status.owner)")
+    if status.owner != 0, status.owner != accounts.owner(named: user)?.user {
+      return "user " + (accounts.name(ofUser: status.owner) ?? "\(status.owner)")
     }
     guard status.mode & 0o020 != 0 else { return nil }
     return accounts.members(ofGroup: status.group).first { $0 != "root" && $0 != user }.map { "user " + $0 }

@@ -80,7 +80,7 @@ final class ProgramChecks: NodeCheck {
     }
   }
 
-  private func checkMachine(of file: ElfFile, for launch: Launch) throws(InstallerError) {
+  private func checkMachine(of file: ELFFile, for launch: Launch) throws(InstallerError) {
     let system = try loadSystemLibraries()
     if file.machine != system.machine {
       report(InstallerError(rule: .loader, "built for another architecture (\(file.machine))"), for: launch)
@@ -101,7 +101,7 @@ final class ProgramChecks: NodeCheck {
   }
 
   private func checkLibraries(
-    of file: ElfFile, for launch: Launch, reader: ProgramReader
+    of file: ELFFile, for launch: Launch, reader: ProgramReader
   ) throws(InstallerError) {
     let system = try loadSystemLibraries()
     let program = DynamicLoader.Object(

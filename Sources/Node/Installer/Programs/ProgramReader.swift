@@ -6,7 +6,7 @@ internal import InstallerCalls
 /// Reads the headers of programs and libraries, from the host, the bundle or an earlier release.
 final class ProgramReader {
   enum Format {
-    case elf(ElfFile)
+    case elf(ELFFile)
     case elf32
     case damagedELF
     /// A script, with the text after its `#!`.
@@ -56,7 +56,8 @@ final class ProgramReader {
         try bundle.trees.piece(of: content.digest, at: offset, count: count)
       }
     case .treeFile(let content):
-      let copy = try keptBlobs.path(of: content, expectedAt: files.profilePath(of: location.path) ?? "")
+      let copy = try keptBlobs.requireCopy(
+        of: content, expectedAt: files.profilePath(of: location.path) ?? "")
       return try parseHostFile(at: copy, size: content.size)
     case .directory, .link, nil:
       return .other
@@ -78,11 +79,11 @@ final class ProgramReader {
     if let line = String(decoding: head.prefix { $0 != 10 }, as: UTF8.self).removingPrefix("#!") {
       return .script(line)
     }
-    guard ElfFile.isELF(head) else { return .other }
+    guard ELFFile.isELF(head) else { return .other }
     if head.dropFirst(4).first == 1 { return .elf32 }
     var readError: InstallerError?
-    do throws(ElfFile.Damage) {
-      let file = try ElfFile { offset, count in
+    do throws(ELFFile.Damage) {
+      let file = try ELFFile { offset, count in
         guard offset <= size, count <= size - offset else { return nil }
         do throws(InstallerError) {
           return try read(offset, count)

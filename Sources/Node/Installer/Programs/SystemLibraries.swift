@@ -29,7 +29,7 @@ struct SystemLibraries {
     if let path = try tree.resolved("etc/ld.so.cache") { cache = try tree.read(path, limit: 16 << 20) ?? [] }
     // Before glibc 2.32, a table in an older format comes first.
     if cache.count >= 16, cache.starts(with: "ld.so-1.7.0".utf8) {
-      cache = Array(cache.dropFirst((16 + 12 * ElfFile.number(cache, 12, 4) + 7) / 8 * 8))
+      cache = Array(cache.dropFirst((16 + 12 * ELFFile.number(cache, 12, 4) + 7) / 8 * 8))
     }
   }
 
@@ -39,10 +39,10 @@ struct SystemLibraries {
     guard cache.count >= headerSize, cache.starts(with: "glibc-ld.so.cache1.1".utf8) else { return [] }
     let key = Array(name.utf8) + [0]
     var paths: [String] = []
-    for index in 0..<min(ElfFile.number(cache, 20, 4), (cache.count - headerSize) / entrySize) {
+    for index in 0..<min(ELFFile.number(cache, 20, 4), (cache.count - headerSize) / entrySize) {
       let entry = headerSize + index * entrySize
-      guard cache.dropFirst(ElfFile.number(cache, entry + 4, 4)).starts(with: key) else { continue }
-      let path = cache.dropFirst(ElfFile.number(cache, entry + 8, 4)).prefix { $0 != 0 }
+      guard cache.dropFirst(ELFFile.number(cache, entry + 4, 4)).starts(with: key) else { continue }
+      let path = cache.dropFirst(ELFFile.number(cache, entry + 8, 4)).prefix { $0 != 0 }
       paths.append(String(decoding: path, as: UTF8.self))
     }
     return paths

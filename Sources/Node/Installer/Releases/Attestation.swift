@@ -6,7 +6,7 @@ internal import InstallerCalls
 struct Attestation {
   let tree: NodeTree
   let release: InstalledRelease
-  let digests: FileDigests
+  let digests: FileDigestCache
 
   static let missing: String = "missing from the release"
   private static let otherContent: String = "content differs from the signed release"
@@ -14,11 +14,11 @@ struct Attestation {
   /// Something that is not as it was installed.
   struct Difference: Hashable {
     var path: String
-    var what: String
+    var reason: String
   }
 
   /// All differences, in order of path.
-  func differences() throws(InstallerError) -> [Difference] {
+  func findDifferences() throws(InstallerError) -> [Difference] {
     var found: [Difference] = []
     let accounts = try Accounts(tree)
     let walk = FolderWalk(tree)
@@ -30,24 +30,26 @@ struct Attestation {
       let stored = NodePaths.stored(file.path, in: release.id)
       found += try flaws(
         of: stored, in: tree, digest: file.digest, mode: UInt32(file.mode),
-        owner: accounts.owner(file.owner)?.user
-      ).map { Difference(path: stored, what: $0) }
+        owner: accounts.owner(named: file.owner)?.user
+      ).map { Difference(path: stored, reason: $0) }
     }
     for secret in release.manifest.secrets where release.secrets.contains(secret.path) {
       let stored = NodePaths.stored(secret.path, in: release.id)
       let status = try tree.status(stored)
       if status?.kind != .file || status.map({ $0.mode != UInt32(secret.mode) }) ?? true {
-        found.append(Difference(path: stored, what: "a secret is missing or has a different mode"))
+        found.append(Difference(path: stored, reason: "a secret is missing or has a different mode"))
       }
     }
     for (path, bytes) in release.generatedFiles where release.readFile(at: path, in: tree) != bytes {
       found.append(
         Difference(
-          path: NodePaths.stored(path, in: release.id), what: "content differs from what the installer wrote")
+          path: NodePaths.stored(path, in: release.id),
+          reason: "content differs from what the installer wrote")
       )
     }
-    if try !HostsFile(tree: tree).agrees(with: release) {
-      found.append(Difference(path: HostsFile.path, what: "the release's names were changed or contradicted"))
+    if try !HostsFile(tree: tree).isUpToDate(for: release) {
+      found.append(
+        Difference(path: HostsFile.path, reason: "the release's names were changed or contradicted"))
     }
     var areFolders: [String: Bool] = [:]
     for (path, target) in release.links.sorted(by: { $0.key < $1.key }) {
@@ -60,13 +62,13 @@ struct Attestation {
         }
       }
       if !isLink {
-        found.append(Difference(path: path, what: "not the link that the installer created"))
+        found.append(Difference(path: path, reason: "not the link that the installer created"))
       }
     }
-    found += try Self.dropIns(tree, of: release.manifest).map {
-      Difference(path: $0, what: "drop-in that does not come from a bundle")
+    found += try Self.findForeignDropIns(in: tree, for: release.manifest).map {
+      Difference(path: $0, reason: "drop-in that does not come from a bundle")
     }
-    return found.sorted { ($0.path, $0.what) < ($1.path, $1.what) }
+    return found.sorted { ($0.path, $0.reason) < ($1.path, $1.reason) }
   }
 
   /// What is wrong with a file.
@@ -75,7 +77,7 @@ struct Attestation {
   ) throws(InstallerError) -> [String] {
     guard let status = try folder.status(path), status.kind == .file else { return [Self.missing] }
     var flaws: [String] =
-      try digests.digest(of: path, status, in: folder) == digest ? [] : [Self.otherContent]
+      try digests.digest(of: path, status: status, in: folder) == digest ? [] : [Self.otherContent]
     if status.mode != mode || status.owner != owner {
       flaws.append("mode or owner differs from the signed release")
     }
@@ -83,8 +85,8 @@ struct Attestation {
   }
 
   /// The paths at which services have read something else than the release says.
-  func editedPaths() throws(InstallerError) -> [String] {
-    let found: [String] = try differences().map { $0.path }
+  func findEditedPaths() throws(InstallerError) -> [String] {
+    let found: [String] = try findDifferences().map { $0.path }
     guard !found.isEmpty else { return [] }
     var places: [String: String] = [:]
     for path in release.links.keys + release.manifest.files.map({ $0.path }) {
@@ -101,13 +103,17 @@ struct Attestation {
   }
 
   /// The paths of the files that someone has edited through their links, and so within the release.
-  func editedFiles() throws(InstallerError) -> [String] {
-    try differences().filter { $0.what == Self.otherContent }.compactMap { release.path(ofStored: $0.path) }
-      .sorted()
+  func findEditedFiles() throws(InstallerError) -> [String] {
+    try findDifferences().filter { $0.reason == Self.otherContent }.compactMap {
+      release.path(ofStored: $0.path)
+    }
+    .sorted()
   }
 
   /// Drop-ins that change a release's units and are not the release's.
-  static func dropIns(_ tree: NodeTree, of manifest: BundleManifest) throws(InstallerError) -> [String] {
+  static func findForeignDropIns(in tree: NodeTree, for manifest: BundleManifest) throws(InstallerError)
+    -> [String]
+  {
     let known = Set(manifest.files.map { $0.path })
     var found: [String] = []
     for unit in manifest.units where !unit.isExisting {

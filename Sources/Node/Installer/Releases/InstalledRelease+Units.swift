@@ -36,7 +36,7 @@ extension InstalledRelease {
     units.filter { unit in
       names.contains(unit.name)
         && UnitText.leavesContainersRunning(
-          readFile(at: NodePaths.unitDirectory + unit.row.name, in: tree) ?? [])
+          readFile(at: NodePaths.unitDirectory + unit.definition.name, in: tree) ?? [])
     }.names
   }
 

@@ -56,7 +56,7 @@ final class InstalledRelease {
       Base64.decode(Array($0.utf8)) ?? []
     }
     enablingLinks = UnitText.enabled(manifest, unitFiles, beside: distributionLinks)
-    units = ReleaseUnit.all(of: manifest, unitFiles)
+    units = ReleaseUnit.enabledUnits(of: manifest, unitFiles: unitFiles)
   }
 
   /// Describes a release that is yet to be written. `unitFiles` has the content of its units, by path.
@@ -75,7 +75,7 @@ final class InstalledRelease {
     self.generatedFiles = generatedFiles
     self.treeLinks = treeLinks
     enablingLinks = UnitText.enabled(manifest, unitFiles, beside: distributionLinks)
-    units = ReleaseUnit.all(of: manifest, unitFiles)
+    units = ReleaseUnit.enabledUnits(of: manifest, unitFiles: unitFiles)
   }
 
   /// Describes a copy of a release with other secrets.

@@ -7,10 +7,10 @@ internal import InstallerCalls
 struct KeptBlobs {
   let tree: NodeTree
   let releases: [InstalledRelease]
-  let digests: FileDigests
+  let digests: FileDigestCache
   private var paths: [SHA256Digest: [String]] = [:]
 
-  init(_ tree: NodeTree, in releases: [InstalledRelease], _ digests: FileDigests) {
+  init(tree: NodeTree, releases: [InstalledRelease], digests: FileDigestCache) {
     (self.tree, self.releases, self.digests) = (tree, releases, digests)
     for release in releases {
       for file in release.manifest.files where file.tree == nil {
@@ -20,9 +20,9 @@ struct KeptBlobs {
   }
 
   /// A file of the node that has this content now. One that was changed or cannot be read does not count.
-  func copy(of file: BundleManifest.File) -> (path: String, status: NodeStatus)? {
+  func findCopy(of file: BundleManifest.File) -> (path: String, status: NodeStatus)? {
     for path in paths[file.digest] ?? [] {
-      if let status = digests.status(of: path, with: file.digest, size: file.size, in: tree) {
+      if let status = digests.findFile(at: path, withDigest: file.digest, size: file.size, in: tree) {
         return (path, status)
       }
     }
@@ -30,7 +30,7 @@ struct KeptBlobs {
   }
 
   /// An intact list of a tree, and where it is.
-  func list(_ digest: SHA256Digest) -> (path: String, bytes: [UInt8])? {
+  func findList(withDigest digest: SHA256Digest) -> (path: String, bytes: [UInt8])? {
     for release in releases where !release.manifest.trees.isEmpty {
       let path: String = NodePaths.list(digest, in: release.id)
       let bytes: [UInt8]? =
@@ -42,8 +42,9 @@ struct KeptBlobs {
   }
 
   /// Gives `body` each file that a manifest or an intact list names with one of these contents.
-  func each(
-    of wanted: Set<SHA256Digest>, _ body: (_ path: String, _ digest: SHA256Digest, _ size: Int) -> Void
+  func forEachFile(
+    withDigestIn wanted: Set<SHA256Digest>,
+    _ body: (_ path: String, _ digest: SHA256Digest, _ size: Int) -> Void
   ) {
     for release in wanted.isEmpty ? [] : releases {
       for file in release.manifest.files {
@@ -64,10 +65,10 @@ struct KeptBlobs {
   }
 
   /// An intact file for each of these contents that the node has.
-  func paths(of wanted: Set<SHA256Digest>) -> [SHA256Digest: String] {
+  func findCopies(of wanted: Set<SHA256Digest>) -> [SHA256Digest: String] {
     var found: [SHA256Digest: String] = [:]
-    each(of: wanted) { path, digest, size in
-      if found[digest] == nil, digests.status(of: path, with: digest, size: size, in: tree) != nil {
+    forEachFile(withDigestIn: wanted) { path, digest, size in
+      if found[digest] == nil, digests.findFile(at: path, withDigest: digest, size: size, in: tree) != nil {
         found[digest] = path
       }
     }
@@ -75,11 +76,11 @@ struct KeptBlobs {
   }
 
   /// Returns an intact copy of a tree's file. Most are at the same path as in an earlier release.
-  func path(of content: TreeList.Content, expectedAt path: String) throws(InstallerError) -> String {
+  func requireCopy(of content: TreeList.Content, expectedAt path: String) throws(InstallerError) -> String {
     let unmoved = releases.map { NodePaths.stored(path, in: $0.id) }.first {
-      digests.status(of: $0, with: content.digest, size: content.size, in: tree) != nil
+      digests.findFile(at: $0, withDigest: content.digest, size: content.size, in: tree) != nil
     }
-    guard let copy = unmoved ?? paths(of: [content.digest])[content.digest] else {
+    guard let copy = unmoved ?? findCopies(of: [content.digest])[content.digest] else {
       throw Self.missingFileError(for: path)
     }
     return copy

@@ -17,20 +17,22 @@ struct OverwrittenLines {
   }
 
   /// The files of a release that have one of these entries of `keep`.
-  static func files(of manifest: BundleManifest, with beginnings: [String]) -> [KeptLines] {
+  static func files(of manifest: BundleManifest, keepingAnyOf beginnings: [String]) -> [KeptLines] {
     manifest.host.keptLines.filter { $0.beginnings.contains(where: beginnings.contains) }
   }
 
   /// A reload does not make a file again.
-  static func restarts(for paths: [String], in manifest: BundleManifest) -> [String] {
+  static func unitsToRestart(for paths: [String], in manifest: BundleManifest) -> [String] {
     let table: UnitTable = UnitTable(manifest.units)
     return table.effect(on: paths.flatMap { table.readers(of: FileRecipe.path(of: $0)) }).restarts
   }
 
   /// Before a switch. Returns the units that have to restart.
-  func order(_ beginnings: [String], for release: InstalledRelease) throws(InstallerError) -> [String] {
+  func scheduleOverwrite(of beginnings: [String], for release: InstalledRelease) throws(InstallerError)
+    -> [String]
+  {
     try tree.removeTree(NodePaths.overwrittenLines)
-    let files: [KeptLines] = Self.files(of: release.manifest, with: beginnings)
+    let files: [KeptLines] = Self.files(of: release.manifest, keepingAnyOf: beginnings)
     for file in files where try tree.find(file.path)?.kind == .file {
       try tree.makeDirectories(NodePaths.overwrittenLines)
       let content: [UInt8] = try tree.read(file.path, limit: FileRecipe.limit) ?? []
@@ -38,11 +40,11 @@ struct OverwrittenLines {
       try tree.writeRecord(
         file.beginnings.filter(beginnings.contains), in: place(Order.due.rawValue, of: file.path))
     }
-    return Self.restarts(for: files.map { $0.path }, in: release.manifest)
+    return Self.unitsToRestart(for: files.map { $0.path }, in: release.manifest)
   }
 
   /// Before the services of the former release start again. Returns the units that have to restart.
-  func takeBack(for release: InstalledRelease) throws(InstallerError) -> [String] {
+  func scheduleRestore(for release: InstalledRelease) throws(InstallerError) -> [String] {
     var paths: [String] = []
     for path in release.manifest.host.madeFiles {
       for order in [Order.due, .done] where try tree.status(place(order.rawValue, of: path)) != nil {
@@ -50,7 +52,7 @@ struct OverwrittenLines {
         paths.append(path)
       }
     }
-    return Self.restarts(for: paths, in: release.manifest)
+    return Self.unitsToRestart(for: paths, in: release.manifest)
   }
 
   /// What the next file at a path is made of, in place of what is there.

@@ -24,10 +24,12 @@ struct ReleaseIntegrity {
   }
 
   /// Returns all differences between the node and the signed release.
-  func findDifferences() throws(InstallerError) -> [Attestation.Difference] { try attestation.differences() }
+  func findDifferences() throws(InstallerError) -> [Attestation.Difference] {
+    try attestation.findDifferences()
+  }
 
   /// Returns the installed paths at which somebody has changed the release.
-  func findEditedPaths() throws(InstallerError) -> [String] { try attestation.editedPaths() }
+  func findEditedPaths() throws(InstallerError) -> [String] { try attestation.findEditedPaths() }
 
   /// Returns the differences in the release's stored files, regardless of where the node's links lead.
   func findDamage() throws(InstallerError) -> [Attestation.Difference] {
@@ -40,7 +42,7 @@ struct ReleaseIntegrity {
   /// Throws if the release is damaged, or depends on a key that has been revoked.
   func requireIntactAndTrusted() throws(InstallerError) {
     if let damage = try findDamage().first {
-      throw InstallerError(.digest, damage.what, subject: "/" + damage.path)
+      throw InstallerError(.digest, damage.reason, subject: "/" + damage.path)
     }
     try requireTrusted()
   }

@@ -52,7 +52,8 @@ struct ReleaseStore {
   /// An unconfirmed release is left out, because it may be gone by the time that its files are needed.
   func loadKeptBlobs() throws(InstallerError) -> KeptBlobs {
     let unconfirmedID = try Confirmation.loadPending(in: tree)?.releaseID
-    return KeptBlobs(tree, in: try loadHistory().filter { $0.id != unconfirmedID }, context.digests)
+    return KeptBlobs(
+      tree: tree, releases: try loadHistory().filter { $0.id != unconfirmedID }, digests: context.digests)
   }
 
   /// Throws if the active release awaits its confirmation. Nothing is installed over a release that may be rolled back.
@@ -71,7 +72,7 @@ struct ReleaseStore {
     }
     // A release that no list names any more may still have written files.
     let stagedID = try InstalledRelease.readID(at: NodePaths.staged, in: tree)
-    usedIDs += try WrittenFiles.holders(in: tree).filter { $0 != stagedID }
+    usedIDs += try WrittenFiles.findReleasesWithTrees(in: tree).filter { $0 != stagedID }
     var id = digest
     var number = 2
     while usedIDs.contains(id) {
@@ -83,6 +84,6 @@ struct ReleaseStore {
 
   /// Reserves the disk space that a rollback to any kept release would need, as far as there is room.
   func refillDiskReserve() {
-    DiskReserve(tree: tree).fill { () throws(InstallerError) in try loadHistory() }
+    DiskReserve(tree: tree).refill { () throws(InstallerError) in try loadHistory() }
   }
 }

@@ -13,7 +13,7 @@ struct ReleasesInUse {
 
   let tree: NodeTree
 
-  var names: [String] { starts.map { $0.release } }
+  var releaseIDs: [String] { starts.map { $0.release } }
 
   private var starts: [Start] {
     tree.readWords(in: NodePaths.releasesInUse).filter { $0.count == 3 }.map {
@@ -24,8 +24,8 @@ struct ReleasesInUse {
   /// Before a switch away from a release: a service that has started since the last one is of that release.
   ///
   /// - Parameter ending: Units whose processes end with the switch.
-  func note(
-    leaving release: InstalledRelease, ending: [String], _ manager: ServiceManager
+  func recordRunningServices(
+    of release: InstalledRelease, endingUnits ending: [String], using manager: ServiceManager
   ) throws(InstallerError) {
     let known: [Start] = starts
     var text: String = ""

@@ -22,7 +22,7 @@ struct RenderedFiles {
         release.secrets.contains(secret)
           ? release.readFile(at: secret, in: tree) : Self.foreign(secret, in: tree)
       }
-      guard let owner = accounts.owner(recipe.owner) else {
+      guard let owner = accounts.owner(named: recipe.owner) else {
         throw InstallerError(rule: .account, "no user named \(recipe.owner)", subject: path)
       }
       let unchangedFile = content == former ? try tree.status(path) : nil

@@ -13,9 +13,9 @@ struct SecretRedactor {
   /// The files that the filter has, each with its inode.
   private var known: Set<String> = []
 
-  init(_ tree: NodeTree, paths: [String]) { (self.tree, self.paths) = (tree, paths) }
+  init(tree: NodeTree, secretPaths paths: [String]) { (self.tree, self.paths) = (tree, paths) }
 
-  mutating func blanked(_ text: String) throws(InstallerError) -> String {
+  mutating func redact(_ text: String) throws(InstallerError) -> String {
     try readSecrets()
     return String(decoding: filter.blanked(Array(text.utf8)), as: UTF8.self)
   }
@@ -23,7 +23,7 @@ struct SecretRedactor {
   /// Copies standard input to its end. A line waits for its end, as a secret may come in two reads.
   ///
   /// - Parameter isJournal: Whether each line is an entry of `journalctl --output=json`.
-  mutating func copyInput(isJournal: Bool, to write: ([UInt8]) -> Void) throws(InstallerError) {
+  mutating func redactStandardInput(isJournal: Bool, to write: ([UInt8]) -> Void) throws(InstallerError) {
     var (buffer, waiting): ([UInt8], [UInt8]) = ([UInt8](repeating: 0, count: 64 << 10), [])
     while true {
       let count: Int = unsafe buffer.withUnsafeMutableBytes { unsafe tree.calls.readInput($0) }
@@ -105,7 +105,7 @@ struct SecretRedactor {
   /// Rollouts keep those too, and everybody may see them.
   private static func isCertificate(_ value: [UInt8]) -> Bool {
     value.starts(with: "-----BEGIN CERTIFICATE-----".utf8)
-      && !ProbeAnswer.contains(value, Array("PRIVATE KEY".utf8))
+      && !ByteMatcher.contains(value, subsequence: Array("PRIVATE KEY".utf8))
   }
 
   private func contents(of folder: String) throws(InstallerError) -> [String] {

@@ -47,7 +47,7 @@ final class IncomingBundle {
   ) throws(InstallerError) -> ExitCode {
     try open(options, in: context) { incoming throws(InstallerError) in
       try ExclusiveAccess(context: context).run { _ throws(InstallerError) in
-        DiskReserve(tree: context.tree).close()
+        DiskReserve(tree: context.tree).disable()
         try incoming.supplyOmittedContent()
         return try body(incoming)
       }
@@ -61,10 +61,10 @@ final class IncomingBundle {
     guard options.isPartial else { return }
     let keptBlobs = try context.releases.loadKeptBlobs()
     for file in bundle.leftOut {
-      guard let copy = keptBlobs.copy(of: file) else { throw KeptBlobs.missingFileError(for: file.path) }
+      guard let copy = keptBlobs.findCopy(of: file) else { throw KeptBlobs.missingFileError(for: file.path) }
       bundle.take(file.digest, from: copy.path, in: tree)
     }
-    bundle.trees.keptList = { digest throws(InstallerError) in keptBlobs.list(digest)?.bytes }
+    bundle.trees.keptList = { digest throws(InstallerError) in keptBlobs.findList(withDigest: digest)?.bytes }
     try bundle.trees.check(bundle.manifest, isPartial: true)
   }
 
@@ -72,7 +72,7 @@ final class IncomingBundle {
   ///
   /// That is all of it if the bundle creates accounts, because those remain when a staged release is removed.
   func verifyBeforeStaging() throws(InstallerError) {
-    if bundle.manifest.files.contains(where: Staging.makesAccounts) {
+    if bundle.manifest.files.contains(where: ReleaseWriter.declaresAccounts) {
       try bundle.verifyContent()
     } else {
       try bundle.verifyAttestations()

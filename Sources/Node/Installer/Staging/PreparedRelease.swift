@@ -15,12 +15,12 @@ struct PreparedRelease {
 
   /// Writes the release beside the active one, creates its accounts and unpacks its container images.
   func write() throws(InstallerError) {
-    try Staging(
+    try ReleaseWriter(
       tree: context.tree, source: .bundle(incoming.bundle), release: release,
       kept: try context.releases.loadKeptBlobs(),
       secrets: secrets, makeAccounts: createAccounts, confinement: context.confinement
     ).run()
-    try context.containerImages.unpack(release)
+    try context.containerImages.unpackImages(of: release)
     try adoptData()
   }
 

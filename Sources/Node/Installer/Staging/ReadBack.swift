@@ -3,7 +3,7 @@ internal import InstallerCalls
 
 /// Reads what was staged again, past the kernel's memory where that can be: what the disk gives is what was signed
 /// (decision record 0013). Nothing leads to it before, so that writing need not reckon digests as well.
-struct ReadBack {
+struct StagedFileVerifier {
   struct File {
     /// On the node.
     let path: String
@@ -19,7 +19,7 @@ struct ReadBack {
   private static let askedAhead: Int = 64
 
   /// The path of the first file that has another content.
-  func firstDamaged(of files: [File]) throws(InstallerError) -> String? {
+  func findDamagedFile(among files: [File]) throws(InstallerError) -> String? {
     let (own, rest): (ArraySlice<File>, ArraySlice<File>) = (
       files[..<(files.count / 2)], files[(files.count / 2)...]
     )
@@ -38,7 +38,7 @@ struct ReadBack {
   }
 
   private func read(_ files: ArraySlice<File>) throws(InstallerError) -> String? {
-    let (digests, walk): (FileDigests, FolderWalk) = (FileDigests(), FolderWalk(tree))
+    let (digests, walk): (FileDigestCache, FolderWalk) = (FileDigestCache(), FolderWalk(tree))
     // Open, and on their way from the disk.
     var coming: [Int32] = []
     defer { for file in coming { _ = tree.calls.close(file) } }
@@ -57,8 +57,8 @@ struct ReadBack {
         _ = tree.calls.reread(opened)
       }
       let file: File = files[index]
-      let digest: SHA256Digest = try digests.read(
-        coming[0], NodePaths.stored(file.path, in: id), size: file.size, in: tree)
+      let digest: SHA256Digest = try digests.hashFile(
+        coming[0], path: NodePaths.stored(file.path, in: id), expectedSize: file.size, in: tree)
       _ = tree.calls.close(coming.removeFirst())
       if digest != file.digest { return file.path }
     }

@@ -57,18 +57,20 @@ struct ReleaseBuilder {
   private func findTreeLinks() throws(InstallerError) -> [String] {
     guard !bundle.manifest.trees.isEmpty else { return [] }
     let texts = try incoming.readDirectoryDeclarations()
-    return try TreeLinks.all(of: bundle, in: tree, after: try context.releases.loadActive()) { texts[$0] }
+    return try TreeLinks.findPaths(for: bundle, in: tree, replacing: try context.releases.loadActive()) {
+      texts[$0]
+    }
   }
 
   /// Returns the links that enable the release's existing units and the units that its packages had enabled.
   ///
   /// A link that the host has made itself remains the host's.
   private func findDistributionLinks() throws(InstallerError) -> [String: String] {
-    var links = context.findPackageManager()?.enabling(of: bundle.manifest.host.packages) ?? [:]
+    var links = context.findPackageManager()?.enablingLinks(of: bundle.manifest.host.packages) ?? [:]
     let existingUnits = bundle.manifest.units.filter { $0.isExisting }.map { $0.name }
     guard !links.isEmpty || !existingUnits.isEmpty else { return [:] }
     let activeLinks = try context.releases.loadActive()?.links ?? [:]
-    let index = try UnitIndex(tree, texts: [:], links: [:], gone: Set(activeLinks.keys))
+    let index = try UnitIndex(tree, texts: [:], links: [:], excluding: Set(activeLinks.keys))
     for unit in existingUnits {
       let path = NodePaths.unitDirectory + "multi-user.target.wants/" + unit
       if bundle.manifest.host.quadletUnits.contains(unit) { links[path] = "/run/systemd/generator/" + unit }
@@ -90,7 +92,7 @@ struct ReleaseBuilder {
   private func generateFiles() throws(InstallerError) -> [String: [UInt8]] {
     var files: [String: [UInt8]] = [:]
     if let file = bundle.manifest.files.first(where: { $0.path == HostChanges.kernelSettings }) {
-      let path = try KernelSettings(tree: tree).lastPath(for: bundle.manifest.kernelSettings)
+      let path = try KernelSettings(tree: tree).overridingFilePath(for: bundle.manifest.kernelSettings)
       files[path] = try bundle.text(of: file, limit: UnitText.limit)
     }
     let exemptions = try findPackagesOfExistingUnits().map { HostChanges.exemption(of: $0) + "\n" }
@@ -105,9 +107,9 @@ struct ReleaseBuilder {
     }
     guard let packages = context.findPackageManager(), !units.isEmpty else { return [] }
     let activeLinks = try context.releases.loadActive()?.links ?? [:]
-    let index = try UnitIndex(tree, texts: [:], links: [:], gone: Set(activeLinks.keys))
+    let index = try UnitIndex(tree, texts: [:], links: [:], excluding: Set(activeLinks.keys))
     // systemd also generates units from init scripts.
     let initScripts: [String] = units.map { "etc/init.d/" + $0.dropLast(".service".utf8.count) }
-    return try packages.restarters(of: units.compactMap { index.path(of: $0) } + initScripts)
+    return try packages.findPackages(restartingUnitsAt: units.compactMap { index.path(of: $0) } + initScripts)
   }
 }

@@ -25,9 +25,9 @@ struct ReleaseCopy {
 
   /// Writes the copy beside the other releases, without activating it.
   func write() throws(InstallerError) {
-    try Staging(
+    try ReleaseWriter(
       tree: context.tree, source: .installed(original), release: release,
-      kept: KeptBlobs(context.tree, in: [original], context.digests), secrets: secrets,
+      kept: KeptBlobs(tree: context.tree, releases: [original], digests: context.digests), secrets: secrets,
       makeAccounts: { _ in }, confinement: context.confinement
     ).run()
   }

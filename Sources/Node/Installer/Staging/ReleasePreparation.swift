@@ -58,13 +58,14 @@ struct ReleasePreparation {
     let texts = try incoming.readDirectoryDeclarations()
     var record = try DataDirectories(tree, active: active, adopted: incoming.options.claimableDirectories)
     let directories = DataDirectory.all(of: bundle.manifest) { texts[$0] }
-    try record.note(directories, of: bundle.manifest, try Accounts(tree))
+    try record.claim(directories, of: bundle.manifest, accounts: try Accounts(tree))
   }
 
   /// Lets `apt-get autoremove` take the packages that neither the bundle nor a kept release needs.
   private func markUnusedPackages() throws(InstallerError) {
     guard let packages = context.findPackageManager() else { return }
-    packages.forget(allBut: [bundle.manifest] + (try context.releases.loadHistory()).map { $0.manifest })
+    packages.markPackagesAsAutomatic(
+      notUsedBy: [bundle.manifest] + (try context.releases.loadHistory()).map { $0.manifest })
   }
 
   /// Returns the staged release if it is still up to date, and otherwise describes a new one.
@@ -77,7 +78,7 @@ struct ReleasePreparation {
       try incoming.verifyBeforeStaging()
     }
     let release = try builder.makeRelease()
-    if context.isRunningSystem { try CreatedDirectories(tree: tree).note(for: release) }
+    if context.isRunningSystem { try CreatedDirectories(tree: tree).recordMissingDirectories(for: release) }
     return release
   }
 }

@@ -5,7 +5,7 @@ internal import Encodings
 internal import InstallerCalls
 
 /// Puts a release beside the active one: whole and on the disk before anything points at it.
-struct Staging {
+struct ReleaseWriter {
   /// Where its files come from.
   enum Source {
     case bundle(OpenBundle)
@@ -33,7 +33,7 @@ struct Staging {
     for leftover in [releaseStage, setStage, NodePaths.release(id), NodePaths.set(id)] {
       try tree.removeTree(leftover)
     }
-    let written: [ReadBack.File] = try write()
+    let written: [StagedFileVerifier.File] = try write()
     // Nothing is there: `run` has removed it, and the lock keeps others away.
     try tree.rename(releaseStage, to: NodePaths.release(id))
     try tree.rename(setStage, to: NodePaths.set(id))
@@ -43,11 +43,11 @@ struct Staging {
       try tree.syncAll(NodePaths.sets)
     }
     try readBack(written)
-    try confinement.admitReleases()
+    try confinement.extendRulesToReleases()
   }
 
   /// Whether a file names accounts that are to be made (sysusers.d(5)).
-  static func makesAccounts(_ file: BundleManifest.File) -> Bool {
+  static func declaresAccounts(_ file: BundleManifest.File) -> Bool {
     file.path.hasPrefix("etc/sysusers.d/") || file.path.hasPrefix("usr/lib/sysusers.d/")
   }
 
@@ -56,12 +56,12 @@ struct Staging {
     var file: BundleManifest.File
     var path: String
     /// It needs no account that the release may have to make first.
-    var isRoots: Bool { file.owner == "root" || Staging.makesAccounts(file) }
+    var isRoots: Bool { file.owner == "root" || ReleaseWriter.declaresAccounts(file) }
   }
 
   /// Accounts are made last, and only what belongs to them comes after: they stay if the file system refuses the rest.
   /// Returns the files that are new on the disk.
-  private func write() throws(InstallerError) -> [ReadBack.File] {
+  private func write() throws(InstallerError) -> [StagedFileVerifier.File] {
     var files: [Staged] = []
     var units: [String] = []
     for file in release.manifest.files where file.tree == nil {
@@ -79,17 +79,17 @@ struct Staging {
       releaseStage, "files", others + secrets.map { $0.secret.path } + release.generatedFiles.keys.sorted())
     try makeFolders(setStage, "units", units)
     try describe()
-    var written: [ReadBack.File] = try writeTrees()
+    var written: [StagedFileVerifier.File] = try writeTrees()
     let root = Accounts(passwd: [], group: [])
     try write(files.filter { $0.isRoots }, secrets.filter { $0.secret.owner == "root" }, root, &written)
-    try makeAccounts(files.filter { Self.makesAccounts($0.file) }.map { $0.path })
+    try makeAccounts(files.filter { Self.declaresAccounts($0.file) }.map { $0.path })
     try write(
       files.filter { !$0.isRoots }, secrets.filter { $0.secret.owner != "root" }, try Accounts(tree),
       &written)
     return written
   }
 
-  private func writeTrees() throws(InstallerError) -> [ReadBack.File] {
+  private func writeTrees() throws(InstallerError) -> [StagedFileVerifier.File] {
     guard !release.manifest.trees.isEmpty else { return [] }
     try tree.makeFolder(releaseStage + "/lists", mode: 0o755)
     let trees: OpenTrees =
@@ -97,17 +97,20 @@ struct Staging {
       case .bundle(let bundle): bundle.trees
       case .installed(let other): other.trees(in: tree)
       }
-    var written: [ReadBack.File] = []
+    var written: [StagedFileVerifier.File] = []
     for row in release.manifest.trees {
-      let files: [ReadBack.File] = try TreeStaging(row: row, trees: trees, kept: kept, stage: releaseStage)
-        .run()
+      let files: [StagedFileVerifier.File] = try TreeStaging(
+        manifestEntry: row, trees: trees, keptBlobs: kept, stagingDirectory: releaseStage
+      )
+      .run()
       written = written.isEmpty ? files : written + files
     }
     return written
   }
 
   private func write(
-    _ files: [Staged], _ secrets: [StagedSecret], _ accounts: Accounts, _ written: inout [ReadBack.File]
+    _ files: [Staged], _ secrets: [StagedSecret], _ accounts: Accounts,
+    _ written: inout [StagedFileVerifier.File]
   ) throws(InstallerError) {
     let walk = FolderWalk(tree)
     for (index, staged) in files.enumerated() {
@@ -119,7 +122,7 @@ struct Staging {
         continue
       }
       try write(file, to: staged.path, owner: owner, walk)
-      written.append(ReadBack.File(path: file.path, size: file.size, digest: file.digest))
+      written.append(StagedFileVerifier.File(path: file.path, size: file.size, digest: file.digest))
     }
     for staged in secrets {
       let owner = try Self.owner(staged.secret.owner, accounts, staged.secret.path)
@@ -175,14 +178,14 @@ struct Staging {
   }
 
   /// Files with several names share their damage. Nobody edits one of this size in place.
-  static let largeSize: Int = 1 << 20
+  static let hardLinkThreshold: Int = 1 << 20
 
   /// A file of the node that can be this one too.
   private func twin(of file: BundleManifest.File, owner: UInt32, after earlier: ArraySlice<Staged>) -> String?
   {
     if case .installed(let other) = source { return NodePaths.stored(file.path, in: other.id) }
-    guard file.size > Self.largeSize else { return nil }
-    if let copy = kept.copy(of: file), copy.status.mode == UInt32(file.mode), copy.status.owner == owner {
+    guard file.size > Self.hardLinkThreshold else { return nil }
+    if let copy = kept.findCopy(of: file), copy.status.mode == UInt32(file.mode), copy.status.owner == owner {
       return copy.path
     }
     return earlier.first {
@@ -193,9 +196,10 @@ struct Staging {
   private func write(
     _ file: BundleManifest.File, to path: String, owner: (user: UInt32, group: UInt32), _ walk: FolderWalk
   ) throws(InstallerError) {
-    let date: Int? = LoadedUnits.date(of: file, after: kept.releases.first, kept)
+    let date: Int? = LoadedUnits.inheritedModificationTime(
+      of: file, from: kept.releases.first, keptBlobs: kept)
     try walk.inFolder(of: path) { folder, name throws(InstallerError) in
-      try folder.create(name, mode: UInt32(file.mode), owner: owner, modified: date) {
+      try folder.createFileFromChunks(name, mode: UInt32(file.mode), owner: owner, modified: date) {
         put throws(InstallerError) in
         try copy(file, put)
       }
@@ -210,15 +214,15 @@ struct Staging {
     case .bundle(let bundle): try bundle.copy(file, body)
     case .installed(let other):
       var problem: InstallerError?
-      try tree.pieces(of: NodePaths.stored(file.path, in: other.id)) { piece throws(InstallerError) in
+      try tree.readChunks(of: NodePaths.stored(file.path, in: other.id)) { piece throws(InstallerError) in
         do throws(InstallerError) { if problem == nil { try body(piece) } } catch { problem = error }
       }
       if let problem { throw problem }
     }
   }
 
-  private func readBack(_ files: [ReadBack.File]) throws(InstallerError) {
-    let damaged: String? = try ReadBack(tree: tree, id: id).firstDamaged(of: files)
+  private func readBack(_ files: [StagedFileVerifier.File]) throws(InstallerError) {
+    let damaged: String? = try StagedFileVerifier(tree: tree, id: id).findDamagedFile(among: files)
     guard let damaged else { return }
     switch source {
     case .installed(let other):
@@ -238,7 +242,7 @@ struct Staging {
   private static func owner(
     _ name: String, _ accounts: Accounts, _ path: String
   ) throws(InstallerError) -> (user: UInt32, group: UInt32) {
-    guard let owner = accounts.owner(name) else {
+    guard let owner = accounts.owner(named: name) else {
       throw InstallerError(rule: .account, "no user named \(name)", subject: path)
     }
     return owner
@@ -249,7 +253,7 @@ extension NodeTree {
   /// Makes a file of what `content` puts. It is not on the disk yet.
   ///
   /// - Parameter modified: Its date, if not now.
-  func create(
+  func createFileFromChunks(
     _ path: String, mode: UInt32, owner: (user: UInt32, group: UInt32), modified: Int? = nil,
     content: (_ put: ([UInt8]) throws(InstallerError) -> Void) throws(InstallerError) -> Void
   ) throws(InstallerError) {

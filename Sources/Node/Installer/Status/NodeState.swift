@@ -8,7 +8,7 @@ final class NodeState {
   let previousID: String?
   let stagedID: String?
   /// Whether another run is in progress or was interrupted.
-  let otherRun: InstallerLock.Run
+  let otherRun: InstallerLock.RunState
   let sequenceFloor: Int
   let confirmation: Confirmation?
   let lease: Lease?
@@ -24,15 +24,15 @@ final class NodeState {
     active = try context.releases.loadActive()
     previousID = try InstalledRelease.readID(at: NodePaths.previous, in: tree)
     stagedID = try InstalledRelease.readID(at: NodePaths.staged, in: tree)
-    otherRun = try InstallerLock(tree: tree).run()
-    sequenceFloor = try ReleaseTransaction.floor(tree)
+    otherRun = try InstallerLock(tree: tree).readRunState()
+    sequenceFloor = try ReleaseTransaction.readSequenceFloor(in: tree)
     confirmation =
       ignoringIOErrors { () throws(InstallerError) in try Confirmation.loadPending(in: tree) } ?? nil
-    lease = ignoringIOErrors { () throws(InstallerError) in try Lease.current(tree) } ?? nil
+    lease = ignoringIOErrors { () throws(InstallerError) in try Lease.loadCurrent(in: tree) } ?? nil
     idleUnits = context.isRunningSystem ? IdleUnits(context: context).find(in: active) : []
     keys = Self.loadKeys(areRequired: active != nil, in: context)
     if context.isRunningSystem, tree.calls.user() == 0, let active {
-      lostSettings = try KernelSettings(tree: tree).lost(of: active)
+      lostSettings = try KernelSettings(tree: tree).findLostSettings(of: active)
     } else {
       lostSettings = []
     }

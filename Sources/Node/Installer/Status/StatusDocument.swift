@@ -23,7 +23,7 @@ struct StatusDocument {
     status.unconfirmed = state.confirmation.map {
       .init(release: $0.releaseID, seconds: $0.remainingSeconds(in: tree))
     }
-    status.lease = state.lease?.status(tree.calls)
+    status.lease = state.lease?.status(calls: tree.calls)
     status.bootID =
       ignoringIOErrors { () throws(InstallerError) in
         try tree.readFirstLine(in: "proc/sys/kernel/random/boot_id")
@@ -57,11 +57,11 @@ struct StatusDocument {
   /// Returns the health of each service, whether it leads its cluster, and since when it has been active.
   private func probeServices(of release: InstalledRelease) -> [InstallerStatus.Service] {
     let health = ReleaseHealth(tree: tree, manager: context.serviceManager, console: context.console)
-    let states = health.states(of: release)
-    let probes = ReleaseProbes(tree, manifest: release.manifest)
-    return health.services(in: states, probes).map { service in
+    let states = health.fetchUnitStates(of: release)
+    let probes = ReleaseProbes(tree: tree, manifest: release.manifest)
+    return health.checkServices(in: states, using: probes).map { service in
       var service = service
-      if let probe = release.units.first(where: { $0.name == service.unit })?.row.leader {
+      if let probe = release.units.first(where: { $0.name == service.unit })?.definition.leader {
         service.leads = service.isLive && probes.failureReason(of: probe) == nil
       }
       service.since = timestamp(microsecondsSinceBoot: states.first { $0.unit.name == service.unit }?.entered)
@@ -88,7 +88,7 @@ struct StatusDocument {
         guard let path = try tree.resolved(secret.path) else { return [] }
         return try tree.read(path, limit: SecretDirectory.fileSizeLimit) ?? []
       }
-      let expiries = PEM.certificates(text ?? []).compactMap { CertificateWindow(der: $0)?.end }
+      let expiries = PEM.certificates(in: text ?? []).compactMap { CertificateValidity(der: $0)?.notAfter }
       guard let expiry = expiries.min() else { continue }
       certificates.append(.init(path: "/" + secret.path, notAfter: Timestamp(secondsSince1970: expiry).text))
     }

@@ -20,7 +20,7 @@ struct Checkpoint {
     let tree = context.tree
     do throws(InstallerError) {
       try ReleaseTransaction(tree).rollBack(to: releaseID)
-      _ = try Recovery.run(tree)
+      _ = try Recovery.run(in: tree)
       try tree.removeTree(NodePaths.overwrittenLines)
     } catch {
       let hasSwitched = ignoringIOErrors { () throws(InstallerError) in

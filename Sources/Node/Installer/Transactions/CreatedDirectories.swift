@@ -6,7 +6,7 @@ struct CreatedDirectories {
   let tree: NodeTree
 
   /// Before a release is staged, as its view creates them too.
-  func note(for release: InstalledRelease) throws(InstallerError) {
+  func recordMissingDirectories(for release: InstalledRelease) throws(InstallerError) {
     let known: Set<String> = Set(try tree.readLines(in: NodePaths.createdDirectories) ?? [])
     var all: Set<String> = known
     for folder in Set(release.paths.flatMap { NodePaths.ancestors(of: $0) }).subtracting(known) {
@@ -16,7 +16,7 @@ struct CreatedDirectories {
   }
 
   /// The record stays, as a rollback creates them again.
-  func prune(beside release: InstalledRelease?) throws(InstallerError) {
+  func removeEmptyDirectories(notNeededBy release: InstalledRelease?) throws(InstallerError) {
     guard let known = try tree.readLines(in: NodePaths.createdDirectories) else { return }
     var needed: Set<String> = []
     if let release {

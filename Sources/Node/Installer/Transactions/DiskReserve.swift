@@ -13,7 +13,7 @@ struct DiskReserve {
   private static let leastCount: Int = 48
 
   /// Has the rest of this run draw on it.
-  func open() {
+  func enable() {
     _ = tree.calls.whenFull { [tree] in
       var isFreed: Bool = false
       for folder in NodePaths.reserves {
@@ -28,12 +28,12 @@ struct DiskReserve {
   }
 
   /// After a recovery, for a run that goes forwards.
-  func close() { _ = tree.calls.whenFull(nil) }
+  func disable() { _ = tree.calls.whenFull(nil) }
 
   /// As far as there is room.
   ///
   /// - Parameter releases: The active one, and those that the node can go back to.
-  func fill(for releases: () throws(InstallerError) -> [InstalledRelease]) {
+  func refill(for releases: () throws(InstallerError) -> [InstalledRelease]) {
     guard tree.calls.whenFull(nil) else { return }
     let all: [InstalledRelease]
     do throws(InstallerError) { all = try releases() } catch { return }
@@ -48,16 +48,17 @@ struct DiskReserve {
   }
 
   /// Whether a copy of a release, of directories and hard links, might take the last room.
-  func isShort(for release: InstalledRelease) throws(InstallerError) -> Bool {
-    try shortage(of: release.manifest.files.reduce(1024) { $0 + 2 * ($1.tree?.files ?? 1) }) != nil
+  func lacksSpace(toCopy release: InstalledRelease) throws(InstallerError) -> Bool {
+    try diskFullError(forFileCount: release.manifest.files.reduce(1024) { $0 + 2 * ($1.tree?.files ?? 1) })
+      != nil
   }
 
   /// The refusal for a file system that lacks room for so many small files.
-  func shortage(
-    of count: Int, in folders: [String] = [NodePaths.dataDirectory, NodePaths.stateDirectory]
+  func diskFullError(
+    forFileCount count: Int, in folders: [String] = [NodePaths.dataDirectory, NodePaths.stateDirectory]
   ) throws(InstallerError) -> InstallerError? {
     for folder in folders where try tree.find(folder)?.kind == .directory {
-      let space: NodeSpace = try tree.space(at: folder)
+      let space: NodeSpace = try tree.measureSpace(at: folder)
       let lacksBytes: Bool = space.bytes < count * space.block
       guard !space.isReadOnly, lacksBytes || space.inodes < count else { continue }
       let rest: String = lacksBytes ? "\(space.bytes) bytes" : "\(space.inodes) inodes"
@@ -116,7 +117,7 @@ struct DiskReserve {
 
 extension NodeTree {
   /// The file system that a path is on, or would be.
-  func space(at path: String) throws(InstallerError) -> NodeSpace {
+  func measureSpace(at path: String) throws(InstallerError) -> NodeSpace {
     var here: String = "."
     // The state of a dynamic user is behind a link.
     for step in NodePaths.ancestors(of: path) + [path] {

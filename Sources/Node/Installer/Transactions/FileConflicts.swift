@@ -14,7 +14,8 @@ struct FileConflicts {
     guard context.options.skips(.foreignFile) || context.options.skips(.edit) else { return [] }
     // The files of the active release are not foreign: they go with it.
     let activeLinks = try InstalledRelease.load(at: NodePaths.current, in: tree)?.links ?? [:]
-    var foreign = Set(try Attestation.dropIns(tree, of: new.manifest).filter { activeLinks[$0] == nil })
+    var foreign = Set(
+      try Attestation.findForeignDropIns(in: tree, for: new.manifest).filter { activeLinks[$0] == nil })
     for (path, target) in new.links.sorted(by: { $0.key < $1.key }) {
       guard let status = try tree.find(path) else { continue }
       if status.kind == .link, try tree.link(path) == target { continue }
@@ -25,7 +26,7 @@ struct FileConflicts {
     for path in new.manifest.host.madeFiles where activeLinks[path] == nil && !activeRendered.contains(path) {
       if try tree.find(path) != nil { foreign.insert(path) }
     }
-    if HostsFile.isBrought(by: new.manifest), try HostsFile(tree: tree).isForeignLink() {
+    if HostsFile.isIncluded(in: new.manifest), try HostsFile(tree: tree).isForeignLink() {
       foreign.insert(HostsFile.path)
     }
     // A link that enables a foreign unit looks like the release's own, and has to return with that unit.
@@ -45,7 +46,7 @@ struct FileConflicts {
     let oldPaths = old?.paths ?? []
     let newPaths = new.paths
     var returned: [String] = []
-    for path in try SetAsideFiles(tree).paths where !oldPaths.contains(path) {
+    for path in try SetAsideFiles(tree).hostFilePaths where !oldPaths.contains(path) {
       let isInTheWay = newPaths.contains(path) || (new.owns(dropIn: path) && old?.owns(dropIn: path) != true)
       if isInTheWay, try tree.find(path) != nil { returned.append(path) }
     }
@@ -62,13 +63,15 @@ struct FileConflicts {
     let newRendered = new.manifest.host.madeFiles
     var hiddenNames: [String: String] = [:]
     for path in oldRendered where !newRendered.contains(path) {
-      if try tree.find(path)?.kind == .file { hiddenNames[path] = ObsoleteFiles.parked(path) }
+      if try tree.find(path)?.kind == .file { hiddenNames[path] = ObsoleteFiles.parkedPath(for: path) }
     }
-    for path in try ReplacedDirectories(tree, of: old).parkable(for: new) {
-      hiddenNames[path] = ObsoleteFiles.parked(path)
+    for path in try ReplacedDirectories(tree, of: old).findPathsToPark(for: new) {
+      hiddenNames[path] = ObsoleteFiles.parkedPath(for: path)
     }
     for path in new.manifest.host.masks.map({ NodePaths.unitDirectory + $0 }) where oldLinks[path] == nil {
-      if try new.manifest.repeatsMask(at: path, in: tree) { hiddenNames[path] = ObsoleteFiles.original(path) }
+      if try new.manifest.repeatsMask(at: path, in: tree) {
+        hiddenNames[path] = ObsoleteFiles.packageBackupPath(for: path)
+      }
     }
     guard let packages = context.findPackageManager() else { return hiddenNames }
     var occupied: [String] = []
@@ -76,7 +79,9 @@ struct FileConflicts {
     where oldLinks[path] == nil && !oldRendered.contains(path) && hiddenNames[path] == nil {
       if try tree.find(path) != nil { occupied.append(path) }
     }
-    for path in packages.pristine(occupied) { hiddenNames[path] = ObsoleteFiles.original(path) }
+    for path in packages.findPristineFiles(among: occupied) {
+      hiddenNames[path] = ObsoleteFiles.packageBackupPath(for: path)
+    }
     return hiddenNames
   }
 }

@@ -21,29 +21,32 @@ struct ObsoleteFiles {
   private let move: WrittenFileMove
 
   /// Where a file waits until the transaction ends.
-  static func parked(_ path: String) -> String {
-    NodePaths.hiddenSibling(of: Confinement.unread(path), kind: "former")
+  static func parkedPath(for path: String) -> String {
+    NodePaths.hiddenSibling(of: Confinement.pathOutsideProfiles(for: path), kind: "former")
   }
 
   /// Where the file of a package waits while a release has its path.
-  static func original(_ path: String) -> String { NodePaths.hiddenSibling(of: path, kind: "package") }
+  static func packageBackupPath(for path: String) -> String {
+    NodePaths.hiddenSibling(of: path, kind: "package")
+  }
 
   /// - Parameter new: `nil` if no release follows.
-  init(_ tree: NodeTree, of old: InstalledRelease?, after new: InstalledRelease?) throws(InstallerError) {
+  init(_ tree: NodeTree, of old: InstalledRelease?, replacedBy new: InstalledRelease?) throws(InstallerError)
+  {
     self.tree = tree
     setAside = try SetAsideFiles(tree)
-    (treeLinks, move) = (Set(old?.treeLinks ?? []), WrittenFileMove(tree, to: new))
+    (treeLinks, move) = (Set(old?.treeLinks ?? []), WrittenFileMove(in: tree, to: new))
     let (staying, made): ([String: String], [String]) = (
       new?.links ?? [:], new?.manifest.host.madeFiles ?? []
     )
     (links, oldMade) = (old?.links ?? [:], old?.manifest.host.madeFiles ?? [])
     (newLinks, newMade) = (staying, made)
     let former: Set<String> = old?.paths ?? []
-    dropIns = setAside.paths.filter {
+    dropIns = setAside.hostFilePaths.filter {
       !former.contains($0) && staying[$0] == nil && old?.owns(dropIn: $0) == true
         && new?.owns(dropIn: $0) != true
     }
-    let replaced: [String] = old == nil ? [] : ReplacedDirectories(tree, of: old).paths(for: new)
+    let replaced: [String] = old == nil ? [] : ReplacedDirectories(tree, of: old).paths(replacedBy: new)
     self.replaced = replaced
     paths =
       links.keys.filter { staying[$0] == nil && !replaced.contains($0) }.sorted()
@@ -51,22 +54,23 @@ struct ObsoleteFiles {
   }
 
   /// The paths that get a former file back, with its present name.
-  func returning() throws(InstallerError) -> [(path: String, name: String)] {
+  func findReturningFiles() throws(InstallerError) -> [(path: String, name: String)] {
     var found: [(path: String, name: String)] = []
     for path in paths where newLinks[path] == nil && !newMade.contains(path) {
-      if let name = try setAside.former(at: path) { found.append((path, name)) }
+      if let name = try setAside.findBackup(of: path) { found.append((path, name)) }
     }
     return found
   }
 
   /// After the switch. Made files were parked before it: later, one could not be told from a package's that has returned.
-  func withdraw() throws(InstallerError) {
+  func park() throws(InstallerError) {
     try each(paths) { path throws(InstallerError) in
       // A file in a link's place is somebody else's by now.
       if let target = links[path], try tree.link(path) == target, try !hasReturned(path, to: target) {
-        try tree.rename(path, to: Self.parked(path))
+        try tree.rename(path, to: Self.parkedPath(for: path))
       }
-      guard !newMade.contains(path), try tree.status(path) == nil, let former = try setAside.former(at: path)
+      guard !newMade.contains(path), try tree.status(path) == nil,
+        let former = try setAside.findBackup(of: path)
       else { return }
       try tree.rename(former, to: path)
     }
@@ -74,38 +78,38 @@ struct ObsoleteFiles {
 
   /// A link by which the host enables a unit of its own looks like the release's.
   private func hasReturned(_ path: String, to target: String) throws(InstallerError) -> Bool {
-    guard target != NodePaths.linkTarget(for: path), setAside.recordedName(of: path) != nil,
-      try setAside.former(at: path) == nil
+    guard target != NodePaths.linkTarget(for: path), setAside.recordedBackupPath(for: path) != nil,
+      try setAside.findBackup(of: path) == nil
     else { return false }
     return try tree.find(String(target.dropFirst()))?.kind == .file
   }
 
   /// Before the way back.
-  func reinstate() throws(InstallerError) {
+  func restore() throws(InstallerError) {
     try each(newMade.filter { !oldMade.contains($0) }) { path throws(InstallerError) in
       if try tree.status(path)?.kind == .file { try tree.remove(path) }
     }
     try each(paths.filter { newLinks[$0] == nil }) { path throws(InstallerError) in
-      let isParked: Bool = try tree.status(Self.parked(path)) != nil
+      let isParked: Bool = try tree.status(Self.parkedPath(for: path)) != nil
       guard isParked || dropIns.contains(path) else { return }
       if let status = try tree.status(path) {
         // It has data, so `TreeLinks.reinstate` links the entries.
         if status.kind == .directory, treeLinks.contains(path) { return }
-        var name: String = setAside.recordedName(of: path) ?? Self.original(path)
-        if try tree.status(name) != nil { name = Self.original(path) }
+        var name: String = setAside.recordedBackupPath(for: path) ?? Self.packageBackupPath(for: path)
+        if try tree.status(name) != nil { name = Self.packageBackupPath(for: path) }
         try tree.rename(path, to: name)
       }
-      if isParked { try tree.rename(Self.parked(path), to: path) }
+      if isParked { try tree.rename(Self.parkedPath(for: path), to: path) }
     }
   }
 
   /// When the new release stays.
   func discard() throws(InstallerError) {
-    try withdraw()
-    try each(paths) { path throws(InstallerError) in try tree.remove(Self.parked(path)) }
+    try park()
+    try each(paths) { path throws(InstallerError) in try tree.remove(Self.parkedPath(for: path)) }
     try each(replaced) { path throws(InstallerError) in
-      try move.gather(parked: Self.parked(path), as: path, beside: links)
-      try tree.removeTree(Self.parked(path))
+      try move.moveFiles(fromParked: Self.parkedPath(for: path), to: path, exceptLinks: links)
+      try tree.removeTree(Self.parkedPath(for: path))
     }
     for path in paths
     where path == NodePaths.unitDirectory + NodePaths.lastComponent(of: path) && path.hasSuffix(".timer") {
@@ -121,7 +125,7 @@ struct ObsoleteFiles {
     for path in paths
     where try touched.contains(NodePaths.parent(of: path)) ? true : tree.hasDirectories(above: path) {
       try body(path)
-      touched.formUnion([NodePaths.parent(of: path), NodePaths.parent(of: Self.parked(path))])
+      touched.formUnion([NodePaths.parent(of: path), NodePaths.parent(of: Self.parkedPath(for: path))])
     }
     for folder in touched.sorted() { try tree.sync(folder) }
   }

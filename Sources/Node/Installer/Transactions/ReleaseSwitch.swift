@@ -38,7 +38,8 @@ final class ReleaseSwitch {
       try ConfirmationUnit.arm(for: Confirmation(releaseID: new.id, seconds: seconds), in: context)
     }
     try transaction.begin(
-      old: old, new: new, stages: stagesRelease, adopt: foreignFiles, hidden: hiddenNames, leaves: previousID)
+      from: old, to: new, stagesRelease: stagesRelease, settingAside: foreignFiles, hiding: hiddenNames,
+      previousID: previousID)
   }
 
   /// Stops the units that the new release lacks, and makes its files the active ones.
@@ -53,9 +54,9 @@ final class ReleaseSwitch {
     let managesUnits = context.options.managesUnits
     if old == nil || !editedPaths.isEmpty { try saveUnlistedTrees(isRollback: isRollback) }
     if isRollback { AbandonedData(context: context, old: old).warn(ifAbandonedBy: new) }
-    let restarts = try OverwrittenLines(tree: tree).order(overwrittenEntries, for: new)
-    if !managesUnits || transaction.changesLinks || !editedPaths.isEmpty {
-      try LoadedUnits(tree: tree).forget()
+    let restarts = try OverwrittenLines(tree: tree).scheduleOverwrite(of: overwrittenEntries, for: new)
+    if !managesUnits || transaction.changesUnitLinks || !editedPaths.isEmpty {
+      try LoadedUnits(tree: tree).invalidate()
     }
     if managesUnits {
       // If the run is interrupted from here on, this record tells the next one which units to start.
@@ -96,13 +97,13 @@ final class ReleaseSwitch {
 
   /// Removes what only the old release had, and ends the transaction.
   func finishTransaction() throws(InstallerError) {
-    try transaction.finish(from: old, to: new, leaves: previousID)
+    try transaction.finish(from: old, to: new, previousID: previousID)
   }
 
   /// Copies the old release's trees whose file lists are damaged, so that files added there are not lost.
   private func saveUnlistedTrees(isRollback: Bool) throws(InstallerError) {
     do throws(InstallerError) {
-      try UnlistedTrees(context: context).save(beside: new)
+      try UnlistedTrees(context: context).save(borrowingListsFrom: new)
     } catch {
       guard isRollback else { throw error }
       console.log(
@@ -113,7 +114,7 @@ final class ReleaseSwitch {
 
   /// Points `current` at the new release, and moves the files that were written into the old one's trees.
   private func commit(isRollback: Bool) throws(InstallerError) {
-    guard let moveError = try transaction.run(from: old, to: new) else { return }
+    guard let moveError = try transaction.commit(from: old, to: new) else { return }
     let message = "a file that was written beside a program cannot follow it: " + moveError.message
     guard isRollback else {
       throw InstallerError(moveError.code, message, help: "move or rename that file on the node")
@@ -144,7 +145,7 @@ final class ReleaseSwitch {
     if !hasManagerFailed { activation.stopUnits(of: new, missingFrom: old) }
     do throws(InstallerError) {
       try transaction.rollBack(to: old?.id)
-      _ = try Recovery.run(tree)
+      _ = try Recovery.run(in: tree)
     } catch {
       console.log(.error, error.message)
       return .rollbackFailed

@@ -20,16 +20,17 @@ struct ReleaseTransaction {
   }
 
   /// Whether it changes more than the pointer among the units of the node.
-  var changesLinks: Bool {
+  var changesUnitLinks: Bool {
     (added.map { $0.path } + kept.map { $0.path }).contains { $0.hasPrefix(NodePaths.unitDirectory) }
   }
 
   /// Starts a transaction: finds what is to be done to the node's tree, and has it in the log, at once and on the
   /// disk. `adopt`: foreign files that may be moved away. `hidden`: files that get these names. `leaves`: what `previous` names in the end.
   mutating func begin(
-    old: InstalledRelease?, new: InstalledRelease, stages: Bool, adopt: Set<String>,
-    hidden: [String: String] = [:],
-    leaves: String?
+    from old: InstalledRelease?, to new: InstalledRelease, stagesRelease stages: Bool,
+    settingAside adopt: Set<String>,
+    hiding hidden: [String: String] = [:],
+    previousID leaves: String?
   ) throws(InstallerError) {
     // What stands here is of no transaction: each ends without any.
     for pointer in NodePaths.pointers { try tree.remove(pointer + NodePaths.temporarySuffix) }
@@ -37,11 +38,11 @@ struct ReleaseTransaction {
       if let name = hidden[path] {
         kept.append((path, name))
       } else {
-        kept.append((path, try Self.freeName(for: path, in: tree)))
+        kept.append((path, try Self.findSetAsidePath(for: path, in: tree)))
       }
     }
     var setAside = try SetAsideFiles(tree)
-    try setAside.note(kept, from: old, to: new)
+    try setAside.recordRenames(kept, from: old, to: new)
     let old: String? = old?.id
     let walk = FolderWalk(tree)
     var isThere: [String: Bool] = [:]
@@ -59,10 +60,11 @@ struct ReleaseTransaction {
     for folder in folders.sorted() where try hidden[folder] != nil ? true : tree.find(folder) == nil {
       made.append(folder)
     }
-    let begin = TransactionLog.Record.begin(old: old ?? "-", new: new.id, stages: stages)
-    let left = leaves == old ? [] : [TransactionLog.Record.leaves(leaves ?? "-")]
-    try log.begin([begin] + left + made.map { .made($0) } + kept.map { .kept($0.path, as: $0.name) })
-    try dropStaged()
+    let begin = TransactionLog.Record.begin(oldID: old ?? "-", newID: new.id, stagesRelease: stages)
+    let left = leaves == old ? [] : [TransactionLog.Record.previousRelease(leaves ?? "-")]
+    try log.begin(
+      [begin] + left + made.map { .createDirectory($0) } + kept.map { .rename($0.path, to: $0.name) })
+    try removeStagedPointer()
     try tree.makeLink("sets/" + new.id, at: NodePaths.current + NodePaths.temporarySuffix)
     if let old { try tree.makeLink("sets/" + old, at: NodePaths.previous + NodePaths.temporarySuffix) }
     // A disk that is full after the switch has no room for this link. Nothing is staged now, so that name is free.
@@ -70,18 +72,19 @@ struct ReleaseTransaction {
       try tree.makeLink("sets/" + leaves, at: NodePaths.staged + NodePaths.temporarySuffix)
     }
     // The sync of what is staged has it on the disk as well.
-    if try Self.floor(tree) < new.manifest.sequence {
+    if try Self.readSequenceFloor(in: tree) < new.manifest.sequence {
       try write(floor: new.manifest.sequence, isDurable: !stages)
     }
   }
 
   /// Makes what the new release shows, then switches. The release must be on the disk by now: whoever finds these
   /// links after a crash learns from it which they are. Returns why a written file has not followed.
-  func run(from old: InstalledRelease?, to new: InstalledRelease) throws(InstallerError) -> InstallerError? {
-    let move: WrittenFileMove = WrittenFileMove(tree, to: new)
+  func commit(from old: InstalledRelease?, to new: InstalledRelease) throws(InstallerError) -> InstallerError?
+  {
+    let move: WrittenFileMove = WrittenFileMove(in: tree, to: new)
     // These links only bridge a moment, and are not worth the last room.
-    if let old, !old.treeLinks.isEmpty, try !DiskReserve(tree: tree).isShort(for: new) {
-      try move.show(from: old)
+    if let old, !old.treeLinks.isEmpty, try !DiskReserve(tree: tree).lacksSpace(toCopy: new) {
+      try move.linkFiles(of: old)
     }
     var touched = Set<String>()
     for (path, name) in kept { try tree.rename(path, to: name) }
@@ -98,10 +101,10 @@ struct ReleaseTransaction {
     for folder in touched.sorted() { try tree.sync(folder) }
     try point(NodePaths.current, to: new.id, by: NodePaths.current)
     try tree.sync(NodePaths.stateDirectory)
-    try ObsoleteFiles(tree, of: old, after: new).withdraw()
-    try HostsFile(tree: tree).follow(new)
-    try move.gather()
-    return move.failure
+    try ObsoleteFiles(tree, of: old, replacedBy: new).park()
+    try HostsFile(tree: tree).update(for: new)
+    try move.moveFiles()
+    return move.firstError
   }
 
   /// Has the release from before active again, or none: the next recovery undoes the rest. The link that was to become
@@ -109,12 +112,12 @@ struct ReleaseTransaction {
   func rollBack(to old: String?) throws(InstallerError) {
     let active = try InstalledRelease.readID(at: NodePaths.current, in: tree)
     guard active != old else { return }
-    DiskReserve(tree: tree).open()
+    DiskReserve(tree: tree).enable()
     if let active, let new = try InstalledRelease.loadIfSupported(id: active, in: tree) {
       let former = try old.flatMap { id throws(InstallerError) in
         try InstalledRelease.loadIfSupported(id: id, in: tree)
       }
-      try ObsoleteFiles(tree, of: former, after: new).reinstate()
+      try ObsoleteFiles(tree, of: former, replacedBy: new).restore()
     }
     try point(NodePaths.current, to: old, by: NodePaths.previous)
     try tree.sync(NodePaths.stateDirectory)
@@ -122,12 +125,12 @@ struct ReleaseTransaction {
 
   /// Has /etc/hosts follow the active release where a transaction ends. That takes room, and a full disk must not keep it from
   /// ending: `attest` then reports the file.
-  func followNames(of release: InstalledRelease?) {
-    _ = ignoringIOErrors { () throws(InstallerError) in try HostsFile(tree: tree).follow(release) }
+  func updateHostsFileIfPossible(for release: InstalledRelease?) {
+    _ = ignoringIOErrors { () throws(InstallerError) in try HostsFile(tree: tree).update(for: release) }
   }
 
   /// Keeps a release that was written ahead, and ends the transaction that wrote it.
-  func keepStaged(_ id: String) throws(InstallerError) {
+  func finishStaging(releaseID id: String) throws(InstallerError) {
     try point(NodePaths.staged, to: id, by: NodePaths.staged)
     try tree.sync(NodePaths.stateDirectory)
     try removeUnusedReleases()
@@ -135,7 +138,7 @@ struct ReleaseTransaction {
   }
 
   /// Only the next switch may use what was staged: its files may be written anew under the same name.
-  func dropStaged() throws(InstallerError) {
+  func removeStagedPointer() throws(InstallerError) {
     guard try tree.status(NodePaths.staged) != nil else { return }
     try tree.remove(NodePaths.staged)
     try tree.sync(NodePaths.stateDirectory)
@@ -155,14 +158,14 @@ struct ReleaseTransaction {
   }
 
   /// What a foreign file is called that had to make room, with a number after it if that name is taken.
-  static let keptSuffix = ".before-imagegen"
+  static let setAsideSuffix = ".before-imagegen"
 
   /// A name for a foreign file that nothing has: what was set aside before stays.
-  static func freeName(for path: String, in tree: NodeTree) throws(InstallerError) -> String {
-    var name = path + Self.keptSuffix
+  static func findSetAsidePath(for path: String, in tree: NodeTree) throws(InstallerError) -> String {
+    var name = path + Self.setAsideSuffix
     var number = 2
     while try tree.status(name) != nil {
-      name = "\(path)\(Self.keptSuffix).\(number)"
+      name = "\(path)\(Self.setAsideSuffix).\(number)"
       number += 1
     }
     return name
@@ -170,12 +173,14 @@ struct ReleaseTransaction {
 
   /// After the switch: what only the old release showed goes, `previous` names what is to stay beside the new one, the
   /// transaction ends.
-  func finish(from old: InstalledRelease?, to new: InstalledRelease, leaves: String?) throws(InstallerError) {
-    try ObsoleteFiles(tree, of: old, after: new).discard()
+  func finish(from old: InstalledRelease?, to new: InstalledRelease, previousID leaves: String?)
+    throws(InstallerError)
+  {
+    try ObsoleteFiles(tree, of: old, replacedBy: new).discard()
     // The former processes have ended only now.
-    if let old { try WrittenFileMove(tree, to: new).gather(from: [old.id]) }
-    if old != nil { try CreatedDirectories(tree: tree).prune(beside: new) }
-    followNames(of: new)
+    if let old { try WrittenFileMove(in: tree, to: new).moveFiles(fromReleases: [old.id]) }
+    if old != nil { try CreatedDirectories(tree: tree).removeEmptyDirectories(notNeededBy: new) }
+    updateHostsFileIfPossible(for: new)
     if let old {
       try point(NodePaths.previous, to: leaves, by: leaves == old.id ? NodePaths.previous : NodePaths.staged)
       if leaves != old.id {
@@ -192,7 +197,8 @@ struct ReleaseTransaction {
   }
 
   /// Removes links of one release that the other does not have; a file in a link's place is somebody else's by now.
-  func removeLinks(of release: InstalledRelease?, notOf other: InstalledRelease?) throws(InstallerError) {
+  func removeLinks(of release: InstalledRelease?, missingFrom other: InstalledRelease?) throws(InstallerError)
+  {
     guard let release else { return }
     let staying = other?.links ?? [:]
     var touched = Set<String>()
@@ -206,7 +212,7 @@ struct ReleaseTransaction {
 
   /// The highest sequence that was ever active: never lowered, never torn.
   private func raise(floor: Int) throws(InstallerError) {
-    guard try Self.floor(tree) < floor else { return }
+    guard try Self.readSequenceFloor(in: tree) < floor else { return }
     let fresh = NodePaths.sequenceFloor + NodePaths.temporarySuffix
     if try tree.status(fresh) == nil { try write(floor: floor, isDurable: true) }
     try tree.rename(fresh, to: NodePaths.sequenceFloor)
@@ -218,13 +224,13 @@ struct ReleaseTransaction {
   }
 
   /// The lowest sequence that may be installed.
-  static func floor(_ tree: NodeTree) throws(InstallerError) -> Int {
+  static func readSequenceFloor(in tree: NodeTree) throws(InstallerError) -> Int {
     let bytes = try tree.read(NodePaths.sequenceFloor, limit: 64) ?? []
     return Int(String(decoding: bytes.filter { $0 != 10 }, as: UTF8.self)) ?? 0
   }
 
   /// Whether the installer gives a release, or the stage of one, such a name: a digest, a number if there are several.
-  static func isRelease(_ name: String) -> Bool {
+  static func isReleaseDirectoryName(_ name: String) -> Bool {
     let parts = name.utf8.split(separator: 46, omittingEmptySubsequences: false)
     let isDigest =
       parts[0].count == 64 && parts[0].allSatisfy { (48...57).contains($0) || (97...102).contains($0) }
@@ -235,7 +241,9 @@ struct ReleaseTransaction {
   }
 
   /// Those that a pointer or the active release names.
-  func namedReleases(keepsEarlier: Bool = true) throws(InstallerError) -> Set<String> {
+  func readReferencedReleaseIDs(includingEarlier keepsEarlier: Bool = true) throws(InstallerError) -> Set<
+    String
+  > {
     var keep = Set<String>()
     for pointer in [NodePaths.current, NodePaths.previous, NodePaths.staged] {
       if let id = try InstalledRelease.readID(at: pointer, in: tree) { keep.insert(id) }
@@ -248,15 +256,15 @@ struct ReleaseTransaction {
 
   /// Removes releases that neither a pointer nor the active release names and that no service uses, and nothing else.
   @discardableResult
-  func removeUnusedReleases(keepsEarlier: Bool = true) throws(InstallerError) -> [String] {
-    var keep: Set<String> = try namedReleases(keepsEarlier: keepsEarlier)
+  func removeUnusedReleases(keepingEarlier keepsEarlier: Bool = true) throws(InstallerError) -> [String] {
+    var keep: Set<String> = try readReferencedReleaseIDs(includingEarlier: keepsEarlier)
     keep.formUnion(try holdersOfWrittenFiles(besides: keep))
     var gone: [String] = []
     for folder in [NodePaths.sets, NodePaths.releases] {
       guard try tree.status(folder) != nil else { continue }
       var isChanged = false
-      if folder == NodePaths.releases { keep.formUnion(ReleasesInUse(tree: tree).names) }
-      for name in try tree.list(folder) where !keep.contains(name) && Self.isRelease(name) {
+      if folder == NodePaths.releases { keep.formUnion(ReleasesInUse(tree: tree).releaseIDs) }
+      for name in try tree.list(folder) where !keep.contains(name) && Self.isReleaseDirectoryName(name) {
         try tree.removeTree(folder + "/" + name)
         gone.append(folder + "/" + name)
         isChanged = true
@@ -268,11 +276,11 @@ struct ReleaseTransaction {
 
   /// Empties the other releases of written files. Returns those that still have some, or may get more from a running service.
   private func holdersOfWrittenFiles(besides kept: Set<String>) throws(InstallerError) -> [String] {
-    let others: [String] = try WrittenFiles.holders(in: tree).filter { !kept.contains($0) }
+    let others: [String] = try WrittenFiles.findReleasesWithTrees(in: tree).filter { !kept.contains($0) }
     guard !others.isEmpty else { return [] }
     let move: WrittenFileMove = WrittenFileMove(
-      tree, to: try InstalledRelease.load(at: NodePaths.current, in: tree))
-    try move.gather(from: others)
-    return move.stuck + ReleasesInUse(tree: tree).names.filter(others.contains)
+      in: tree, to: try InstalledRelease.load(at: NodePaths.current, in: tree))
+    try move.moveFiles(fromReleases: others)
+    return move.failedReleaseIDs + ReleasesInUse(tree: tree).releaseIDs.filter(others.contains)
   }
 }

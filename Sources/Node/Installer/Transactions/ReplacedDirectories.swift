@@ -19,7 +19,7 @@ struct ReplacedDirectories {
   func isBehindLink(_ path: String) -> Bool { NodePaths.ancestors(of: path).contains { links[$0] != nil } }
 
   /// Whether a directory is there for the former release alone, and has nothing but its links.
-  func canGo(_ folder: String) throws(InstallerError) -> Bool {
+  func isReplaceable(_ folder: String) throws(InstallerError) -> Bool {
     guard folders.contains(folder), try tree.find(folder)?.kind == .directory else { return false }
     // Earlier installers did not record which directories they created.
     guard
@@ -30,7 +30,7 @@ struct ReplacedDirectories {
   }
 
   /// Those that the next release replaces, whatever is there now.
-  func paths(for new: InstalledRelease?) -> [String] {
+  func paths(replacedBy new: InstalledRelease?) -> [String] {
     guard let new else { return [] }
     let above: Set<String> = Set(
       Set(new.paths.map(NodePaths.parent)).flatMap { NodePaths.ancestors(of: $0) + [$0] })
@@ -38,10 +38,10 @@ struct ReplacedDirectories {
   }
 
   /// Those of them that can be parked.
-  func parkable(for new: InstalledRelease) throws(InstallerError) -> [String] {
+  func findPathsToPark(for new: InstalledRelease) throws(InstallerError) -> [String] {
     var found: [String] = []
-    for path in paths(for: new) where try tree.hasDirectories(above: path) {
-      if try links[path] == nil ? canGo(path) : tree.link(path) == links[path] { found.append(path) }
+    for path in paths(replacedBy: new) where try tree.hasDirectories(above: path) {
+      if try links[path] == nil ? isReplaceable(path) : tree.link(path) == links[path] { found.append(path) }
     }
     return found
   }

@@ -17,17 +17,21 @@ struct SetAsideFiles {
   }
 
   /// Where the host is known to have had a file of its own.
-  var paths: [String] { endings.keys.filter { endings[$0] != Self.edit }.sorted() }
+  var hostFilePaths: [String] { endings.keys.filter { endings[$0] != Self.edit }.sorted() }
 
   /// The name under which the host's file waits, or would wait again.
-  func recordedName(of path: String) -> String? {
+  func recordedBackupPath(for path: String) -> String? {
     endings[path].flatMap { $0 == Self.edit ? nil : path + $0 }
   }
 
   /// The file that returns to a path: that of a package, or the host's own.
-  func former(at path: String) throws(InstallerError) -> String? {
-    if try tree.find(ObsoleteFiles.original(path)) != nil { return ObsoleteFiles.original(path) }
-    guard let name = endings[path] == nil ? path + ReleaseTransaction.keptSuffix : recordedName(of: path)
+  func findBackup(of path: String) throws(InstallerError) -> String? {
+    if try tree.find(ObsoleteFiles.packageBackupPath(for: path)) != nil {
+      return ObsoleteFiles.packageBackupPath(for: path)
+    }
+    guard
+      let name = endings[path] == nil
+        ? path + ReleaseTransaction.setAsideSuffix : recordedBackupPath(for: path)
     else {
       return nil
     }
@@ -37,15 +41,15 @@ struct SetAsideFiles {
   /// Before a switch, as it takes room on the disk.
   ///
   /// - Parameter kept: The files that are about to be renamed.
-  mutating func note(
+  mutating func recordRenames(
     _ kept: [(path: String, name: String)], from old: InstalledRelease?, to new: InstalledRelease
   ) throws(InstallerError) {
     let (before, taken) = (endings, old?.paths ?? [])
     // What an earlier installer has set aside, so that the way back finds it.
     for path in taken.subtracting(new.paths).union(kept.map { $0.path }.filter { taken.contains($0) })
     where endings[path] == nil {
-      if try tree.find(path + ReleaseTransaction.keptSuffix) != nil {
-        endings[path] = ReleaseTransaction.keptSuffix
+      if try tree.find(path + ReleaseTransaction.setAsideSuffix) != nil {
+        endings[path] = ReleaseTransaction.setAsideSuffix
       }
     }
     for (path, name) in kept where name.hasPrefix(path) {

@@ -8,26 +8,27 @@ struct TransactionLog {
   /// A step.
   enum Record: Equatable {
     /// From which release, `-` for none, to which, and whether the new one was staged by this transaction.
-    case begin(old: String, new: String, stages: Bool)
+    case begin(oldID: String, newID: String, stagesRelease: Bool)
     /// What `previous` names when all is done, `-` for nothing; without it that is the release from before.
-    case leaves(String)
+    case previousRelease(String)
     /// A folder that was not there.
-    case made(String)
+    case createDirectory(String)
     /// A foreign file that is moved out of the way, and the name it gets.
-    case kept(String, as: String)
+    case rename(String, to: String)
 
     var text: String {
       switch self {
       case .begin(let old, let new, let stages): "begin \(old) \(new) \(stages ? "stages" : "keeps")"
-      case .leaves(let id): "leaves \(id)"
-      case .made(let path): "made \(path)"
-      case .kept(let path, let name) where name == ObsoleteFiles.original(path): "hidden \(path)"
-      case .kept(let path, let name) where name == ObsoleteFiles.parked(path): "parked \(path)"
-      case .kept(let path, let name):
+      case .previousRelease(let id): "leaves \(id)"
+      case .createDirectory(let path): "made \(path)"
+      case .rename(let path, let name) where name == ObsoleteFiles.packageBackupPath(for: path):
+        "hidden \(path)"
+      case .rename(let path, let name) where name == ObsoleteFiles.parkedPath(for: path): "parked \(path)"
+      case .rename(let path, let name):
         // A path may have spaces: it is the last word.
-        name == path + ReleaseTransaction.keptSuffix
+        name == path + ReleaseTransaction.setAsideSuffix
           ? "kept \(path)"
-          : "kept-as \(name.dropFirst((path + ReleaseTransaction.keptSuffix).utf8.count + 1)) \(path)"
+          : "kept-as \(name.dropFirst((path + ReleaseTransaction.setAsideSuffix).utf8.count + 1)) \(path)"
       }
     }
 
@@ -37,15 +38,15 @@ struct TransactionLog {
       case "begin":
         let words = rest.utf8.split(separator: 32).map { String(decoding: Array($0), as: UTF8.self) }
         guard words.count == 3 else { return nil }
-        self = .begin(old: words[0], new: words[1], stages: words[2] == "stages")
-      case "leaves": self = .leaves(rest)
-      case "made": self = .made(rest)
-      case "kept": self = .kept(rest, as: rest + ReleaseTransaction.keptSuffix)
-      case "hidden": self = .kept(rest, as: ObsoleteFiles.original(rest))
-      case "parked": self = .kept(rest, as: ObsoleteFiles.parked(rest))
+        self = .begin(oldID: words[0], newID: words[1], stagesRelease: words[2] == "stages")
+      case "leaves": self = .previousRelease(rest)
+      case "made": self = .createDirectory(rest)
+      case "kept": self = .rename(rest, to: rest + ReleaseTransaction.setAsideSuffix)
+      case "hidden": self = .rename(rest, to: ObsoleteFiles.packageBackupPath(for: rest))
+      case "parked": self = .rename(rest, to: ObsoleteFiles.parkedPath(for: rest))
       case "kept-as":
         let (number, path) = Self.split(rest)
-        self = .kept(path, as: "\(path)\(ReleaseTransaction.keptSuffix).\(number)")
+        self = .rename(path, to: "\(path)\(ReleaseTransaction.setAsideSuffix).\(number)")
       default: return nil
       }
     }
@@ -61,7 +62,7 @@ struct TransactionLog {
   init(_ tree: NodeTree) { self.tree = tree }
 
   /// The records; `nil` when no transaction is under way.
-  func records() throws(InstallerError) -> [Record]? {
+  func readRecords() throws(InstallerError) -> [Record]? {
     guard let bytes = try tree.read(NodePaths.transactionLog, limit: 16 << 20) else { return nil }
     var records: [Record] = []
     var rest = bytes[...]

@@ -20,14 +20,14 @@ extension Attestation {
             try self.flaws(of: entry, in: folder)
           }
           for what in flaws ?? [Self.missing] {
-            found.append(Difference(path: top + "/" + entry.path, what: what))
+            found.append(Difference(path: top + "/" + entry.path, reason: what))
           }
         } catch {
           failure = error
         }
       }
     } catch {
-      found.append(Difference(path: top, what: error.message))
+      found.append(Difference(path: top, reason: error.message))
     }
     if let failure { throw failure }
     return found

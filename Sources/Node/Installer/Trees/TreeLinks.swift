@@ -13,8 +13,9 @@ struct TreeLinks {
   private let needed: Set<String>
 
   /// - Parameter text: Gives units and tmpfiles.d(5) by path.
-  static func all(
-    of bundle: OpenBundle, in tree: NodeTree, after active: InstalledRelease?, text: (String) -> [UInt8]?
+  static func findPaths(
+    for bundle: OpenBundle, in tree: NodeTree, replacing active: InstalledRelease?,
+    readFile text: (String) -> [UInt8]?
   ) throws(InstallerError) -> [String] {
     let manifest: BundleManifest = bundle.manifest
     guard !manifest.trees.isEmpty else { return [] }
@@ -32,8 +33,8 @@ struct TreeLinks {
   /// A kept release with links that suit the host as it is now: a directory that has got data since has to stay.
   ///
   /// - Parameter active: The release whose links are about to go.
-  static func adapt(
-    _ kept: InstalledRelease, in tree: NodeTree, after active: InstalledRelease?
+  static func updateRecord(
+    of kept: InstalledRelease, in tree: NodeTree, replacing active: InstalledRelease?
   ) throws(InstallerError) -> InstalledRelease {
     let links: TreeLinks = TreeLinks(
       tree: tree, replaced: ReplacedDirectories(tree, of: active),
@@ -51,26 +52,28 @@ struct TreeLinks {
   }
 
   /// Ends the way back where a parked link cannot return, as a directory with data has its path. It can be repeated.
-  static func reinstate(_ old: InstalledRelease, in tree: NodeTree) throws(InstallerError) {
+  static func restoreBlockedLinks(of old: InstalledRelease, in tree: NodeTree) throws(InstallerError) {
     var blocked: Set<String> = []
     for path in Set(old.treeLinks + old.treeLinks.flatMap(NodePaths.ancestors)).sorted()
     where try tree.find(path)?.kind == .directory {
-      if try tree.link(ObsoleteFiles.parked(path)) == NodePaths.linkTarget(for: path) { blocked.insert(path) }
+      if try tree.link(ObsoleteFiles.parkedPath(for: path)) == NodePaths.linkTarget(for: path) {
+        blocked.insert(path)
+      }
     }
     guard !blocked.isEmpty else { return }
-    for path in try adapt(old, in: tree, after: nil).linkedFiles
+    for path in try updateRecord(of: old, in: tree, replacing: nil).linkedFiles
     where blocked.contains(path) || NodePaths.ancestors(of: path).contains(where: blocked.contains) {
       try tree.makeDirectories(NodePaths.parent(of: path))
       if try tree.link(path) == NodePaths.linkTarget(for: path) { continue }
       if try tree.status(path) != nil {
-        try tree.rename(path, to: ReleaseTransaction.freeName(for: path, in: tree))
+        try tree.rename(path, to: ReleaseTransaction.findSetAsidePath(for: path, in: tree))
       }
       try tree.makeLink(NodePaths.linkTarget(for: path), at: path)
     }
     for path in blocked.sorted() {
       try tree.syncAll(NodePaths.parent(of: path))
-      try tree.remove(ObsoleteFiles.parked(path))
-      try tree.sync(NodePaths.parent(of: ObsoleteFiles.parked(path)))
+      try tree.remove(ObsoleteFiles.parkedPath(for: path))
+      try tree.sync(NodePaths.parent(of: ObsoleteFiles.parkedPath(for: path)))
     }
   }
 
@@ -109,6 +112,6 @@ struct TreeLinks {
 
   private func canLink(_ folder: String) throws(InstallerError) -> Bool {
     guard folder.utf8.contains(47), !needed.contains(folder) else { return false }
-    return try tree.find(folder)?.kind != .directory ? true : replaced.canGo(folder)
+    return try tree.find(folder)?.kind != .directory ? true : replaced.isReplaceable(folder)
   }
 }

@@ -12,18 +12,18 @@ struct UnlistedTrees {
   /// Warns about each such tree and, except in a dry run, copies it to where the operator's edits are kept.
   ///
   /// The next release may have intact copies of the same lists.
-  func save(beside next: InstalledRelease?, isDryRun: Bool = false) throws(InstallerError) {
+  func save(borrowingListsFrom next: InstalledRelease?, isDryRun: Bool = false) throws(InstallerError) {
     guard let id = try InstalledRelease.readID(at: NodePaths.current, in: tree) else { return }
     let active = try InstalledRelease(id: id, in: tree)
     var paths = try tree.readLines(in: NodePaths.treeLinks(of: id)) ?? []
-    if let active { paths = try WrittenFiles(tree, of: active, beside: next).unlistedTrees }
+    if let active { paths = try WrittenFiles(in: tree, of: active, borrowingListsFrom: next).unlistedTrees }
     for path in paths where try tree.find(NodePaths.stored(path, in: id))?.kind == .directory {
       context.console.log(
         .warning,
         "the list of /\(path) is damaged, so files that were added there are kept only in /"
           + DeparturePlan.editFolder, about: "/" + path)
       if isDryRun { continue }
-      if let active, try DiskReserve(tree: tree).isShort(for: active) {
+      if let active, try DiskReserve(tree: tree).lacksSpace(toCopy: active) {
         throw InstallerError(failedTo: "copy", path: NodePaths.stored(path, in: id), errno: .noSpace)
       }
       try copyWithoutSecrets(path, ofRelease: id)
@@ -32,7 +32,7 @@ struct UnlistedTrees {
 
   private func copyWithoutSecrets(_ path: String, ofRelease id: String) throws(InstallerError) {
     var copy = try tree.prepareCopyPath(forEditAt: path)
-    if try tree.status(copy) != nil { copy = try ReleaseTransaction.freeName(for: copy, in: tree) }
+    if try tree.status(copy) != nil { copy = try ReleaseTransaction.findSetAsidePath(for: copy, in: tree) }
     try tree.copyTree(NodePaths.stored(path, in: id), to: copy)
     for secret in try tree.readLines(in: NodePaths.set(id) + "/secrets") ?? []
     where secret.hasPrefix(path + "/") {

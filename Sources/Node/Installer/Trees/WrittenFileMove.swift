@@ -14,32 +14,32 @@ final class WrittenFileMove {
   /// Paths in the target's trees that are not its own.
   private var written: Set<String> = []
   /// The releases in which a file had to stay, and the first reason.
-  private(set) var stuck: [String] = []
-  private(set) var failure: InstallerError?
+  private(set) var failedReleaseIDs: [String] = []
+  private(set) var firstError: InstallerError?
 
-  init(_ tree: NodeTree, to target: InstalledRelease?) {
+  init(in tree: NodeTree, to target: InstalledRelease?) {
     (self.tree, self.target, links) = (tree, target, Set(target?.treeLinks ?? []))
   }
 
   /// Shows the files of the active release in the target, and moves nothing.
   ///
   /// - Parameter isView: Whether the host's directories have the target's links already, in a layer that does not last.
-  func show(from source: InstalledRelease, isView: Bool = false) throws(InstallerError) {
+  func linkFiles(of source: InstalledRelease, isView: Bool = false) throws(InstallerError) {
     let shown: Set<String> = Set(source.treeLinks)
-    for path in try WrittenFiles(tree, of: source).paths {
+    for path in try WrittenFiles(in: tree, of: source).paths {
       let isShown: Bool = NodePaths.ancestors(of: path).contains(where: shown.contains)
       try show(NodePaths.stored(path, in: source.id), as: path, isShown, onHost: isView && isShown)
     }
   }
 
   /// Takes the files of these releases, or of all.
-  func gather(from names: [String]? = nil) throws(InstallerError) {
-    let others: [String] = try WrittenFiles.holders(in: tree).filter {
+  func moveFiles(fromReleases names: [String]? = nil) throws(InstallerError) {
+    let others: [String] = try WrittenFiles.findReleasesWithTrees(in: tree).filter {
       $0 != target?.id && names?.contains($0) != false
     }
     var signposts: [String] = []
     if let target {
-      let own: WrittenFiles = try WrittenFiles(tree, of: target)
+      let own: WrittenFiles = try WrittenFiles(in: tree, of: target)
       (written, signposts) = (Set(own.paths), own.signposts)
     }
     for id in others {
@@ -57,12 +57,14 @@ final class WrittenFileMove {
   }
 
   /// Takes what was written into a directory of links while a switch has parked it.
-  func gather(parked place: String, as path: String, beside former: [String: String]) throws(InstallerError) {
+  func moveFiles(fromParked place: String, to path: String, exceptLinks former: [String: String])
+    throws(InstallerError)
+  {
     guard try tree.status(place)?.kind == .directory else { return }
     for name in try tree.list(place) {
       let (inner, innerPath): (String, String) = (place + "/" + name, path + "/" + name)
       if try tree.status(inner)?.kind == .directory {
-        try gather(parked: inner, as: innerPath, beside: former)
+        try moveFiles(fromParked: inner, to: innerPath, exceptLinks: former)
       } else if try former[innerPath] == nil ? true : tree.link(inner) != former[innerPath] {
         try move(inner, to: innerPath, true)
         try tree.syncAll(place)
@@ -71,11 +73,11 @@ final class WrittenFileMove {
   }
 
   private func gather(_ source: InstalledRelease) throws(InstallerError) {
-    let paths: [String] = try WrittenFiles(tree, of: source, beside: target).paths
+    let paths: [String] = try WrittenFiles(in: tree, of: source, borrowingListsFrom: target).paths
     guard !paths.isEmpty else { return }
     let (shown, all): (Set<String>, Set<String>) = (Set(source.treeLinks), Set(paths))
     // These links must not use up the reserve.
-    let hasRoom: Bool = try DiskReserve(tree: tree).shortage(of: paths.count + 256) == nil
+    let hasRoom: Bool = try DiskReserve(tree: tree).diskFullError(forFileCount: paths.count + 256) == nil
     for path in paths {
       let stored: String = NodePaths.stored(path, in: source.id)
       let isShown: Bool = NodePaths.ancestors(of: path).contains(where: shown.contains)
@@ -87,8 +89,8 @@ final class WrittenFileMove {
           _ = ignoringIOErrors { () throws(InstallerError) in try tree.makeLink(way, at: stored) }
         }
       } catch {
-        failure = failure ?? error
-        if stuck.last != source.id { stuck.append(source.id) }
+        firstError = firstError ?? error
+        if failedReleaseIDs.last != source.id { failedReleaseIDs.append(source.id) }
       }
     }
     try tree.syncAll(NodePaths.releases)
@@ -98,8 +100,8 @@ final class WrittenFileMove {
   private func formerPath(
     of path: String, in source: InstalledRelease, _ isShown: Bool
   ) throws(InstallerError) -> String? {
-    let former: String = String(path.dropLast(ReleaseTransaction.keptSuffix.utf8.count))
-    guard path.hasSuffix(ReleaseTransaction.keptSuffix), !former.hasSuffix("/"),
+    let former: String = String(path.dropLast(ReleaseTransaction.setAsideSuffix.utf8.count))
+    guard path.hasSuffix(ReleaseTransaction.setAsideSuffix), !former.hasSuffix("/"),
       try tree.status(NodePaths.stored(former, in: source.id))?.kind == .file
     else { return nil }
     let next: String = place(of: former, isShown)
@@ -160,7 +162,7 @@ final class WrittenFileMove {
         ? target?.paths.contains(path) != true
         : written.contains(path) || NodePaths.ancestors(of: path).contains(where: written.contains)
       if isWritten, try isSame(source, status, as: place, other) { return try tree.remove(source) }
-      let aside: String = try ReleaseTransaction.freeName(for: place, in: tree)
+      let aside: String = try ReleaseTransaction.findSetAsidePath(for: place, in: tree)
       guard isWritten, other.kind == status.kind, status.modified > other.modified else {
         return try rename(source, to: aside)
       }
@@ -176,8 +178,9 @@ final class WrittenFileMove {
     guard status.kind == otherStatus.kind, status.size == otherStatus.size else { return false }
     guard status.kind == .file else { return try tree.link(one) == tree.link(other) }
     if (status.device, status.inode) == (otherStatus.device, otherStatus.inode) { return true }
-    let digests: FileDigests = FileDigests()
-    return try digests.digest(of: one, status, in: tree) == digests.digest(of: other, otherStatus, in: tree)
+    let digests: FileDigestCache = FileDigestCache()
+    return try digests.digest(of: one, status: status, in: tree)
+      == digests.digest(of: other, status: otherStatus, in: tree)
   }
 
   /// Creates the directories above a place. Returns another one if a file has the name of one of them.
@@ -189,7 +192,7 @@ final class WrittenFileMove {
         try tree.remove(folder)
       }
       while let status = try tree.status(folder), status.kind != .directory {
-        folder += ReleaseTransaction.keptSuffix
+        folder += ReleaseTransaction.setAsideSuffix
       }
       if try tree.makeMissingFolder(folder, mode: 0o755) { try tree.sync(NodePaths.parent(of: folder)) }
     }
@@ -198,7 +201,7 @@ final class WrittenFileMove {
     if let former = try tree.status(NodePaths.parent(of: source)), !isPlain(former),
       try tree.status(folder).map(isPlain) == true
     {
-      try tree.giveFolder(folder, rightsOf: former)
+      try tree.setOwnerAndMode(ofDirectory: folder, from: former)
     }
     return folder + "/" + NodePaths.lastComponent(of: place)
   }

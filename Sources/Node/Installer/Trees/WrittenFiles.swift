@@ -19,7 +19,7 @@ struct WrittenFiles {
 
   /// - Parameter other: May have a list that was damaged in this release.
   init(
-    _ tree: NodeTree, of release: InstalledRelease, beside other: InstalledRelease? = nil
+    in tree: NodeTree, of release: InstalledRelease, borrowingListsFrom other: InstalledRelease? = nil
   ) throws(InstallerError) {
     (self.tree, self.release) = (tree, release)
     for row in release.manifest.trees {
@@ -37,11 +37,11 @@ struct WrittenFiles {
   }
 
   /// The names of the node's releases that have trees.
-  static func holders(in tree: NodeTree) throws(InstallerError) -> [String] {
+  static func findReleasesWithTrees(in tree: NodeTree) throws(InstallerError) -> [String] {
     guard try tree.status(NodePaths.sets) != nil else { return [] }
     var found: [String] = []
-    for id in try tree.list(NodePaths.sets) where ReleaseTransaction.isRelease(id) && !id.hasSuffix(".stage")
-    {
+    for id in try tree.list(NodePaths.sets)
+    where ReleaseTransaction.isReleaseDirectoryName(id) && !id.hasSuffix(".stage") {
       let hasLists: Bool = try tree.status(NodePaths.lists(of: id)) != nil
       if try hasLists ? true : tree.status(NodePaths.treeLinks(of: id)) != nil { found.append(id) }
     }

@@ -20,7 +20,7 @@ struct HostUnits {
   /// With `mayReset`, it replaces an unreadable record instead.
   func requireReadableRecords(mayReset: Bool) throws(InstallerError) {
     guard context.isRunningSystem else { return }
-    for path in [NodePaths.hostUnits, NodePackages.enabledUnits] {
+    for path in [NodePaths.hostUnits, NodePackages.enabledUnitsRecord] {
       do throws(InstallerError) {
         _ = try tree.readLines(in: path)
       } catch {

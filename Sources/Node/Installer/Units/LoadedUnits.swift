@@ -12,34 +12,35 @@ struct LoadedUnits {
     "usr/share/containers/", "etc/init.d/", "etc/fstab", "etc/crypttab",
   ]
 
-  func areThose(of release: InstalledRelease) -> Bool {
+  func areUpToDate(with release: InstalledRelease) -> Bool {
     guard let stamp = stamp(of: release) else { return false }
     return tree.readWords(in: NodePaths.loadedUnits) == [[stamp]]
   }
 
   /// After a reload. Without this record, the next release only reloads once more.
-  func note(_ release: InstalledRelease) {
+  func recordReload(of release: InstalledRelease) {
     guard let stamp = stamp(of: release) else { return }
     _ = ignoringIOErrors { () throws(InstallerError) in
       try tree.writeVolatile(stamp + "\n", to: NodePaths.loadedUnits)
     }
   }
 
-  func forget() throws(InstallerError) {
+  func invalidate() throws(InstallerError) {
     if try tree.find(NodePaths.loadedUnits) != nil { try tree.remove(NodePaths.loadedUnits) }
   }
 
   /// The date for a file of the next release that says the same as in the active one. With a later date, systemd would
   /// ask for a reload.
-  static func date(
-    of file: BundleManifest.File, after active: InstalledRelease?, _ kept: KeptBlobs
+  static func inheritedModificationTime(
+    of file: BundleManifest.File, from active: InstalledRelease?, keptBlobs kept: KeptBlobs
   ) -> Int? {
     guard file.path.hasPrefix(NodePaths.unitDirectory), let active,
       let former = active.manifest.files.first(where: { $0.path == file.path }),
       former.body ?? former.digest == file.body ?? file.digest
     else { return nil }
     let path: String = NodePaths.stored(file.path, in: active.id)
-    return kept.digests.status(of: path, with: former.digest, size: former.size, in: kept.tree)?.modified
+    return kept.digests.findFile(at: path, withDigest: former.digest, size: former.size, in: kept.tree)?
+      .modified
   }
 
   /// Of all that systemd may read. A package can bring a generator for its files, so only those of generated units are

@@ -5,11 +5,11 @@ internal import Bundles
 final class ReleaseUnit {
   let name: String
   /// Its row in the manifest, which the instances of a template share.
-  let row: BundleManifest.Unit
+  let definition: BundleManifest.Unit
   let conduct: BundleManifest.Unit.Conduct
 
   private init(_ name: String, _ row: BundleManifest.Unit, _ conduct: BundleManifest.Unit.Conduct) {
-    (self.name, self.row, self.conduct) = (name, row, conduct)
+    (self.name, self.definition, self.conduct) = (name, row, conduct)
   }
 
   var role: BundleManifest.Unit.Role { conduct.role }
@@ -19,7 +19,7 @@ final class ReleaseUnit {
   /// The units that a boot would start, in order of name.
   ///
   /// - Parameter texts: The unit files, by path.
-  static func all(of manifest: BundleManifest, _ texts: [String: [UInt8]]) -> [ReleaseUnit] {
+  static func enabledUnits(of manifest: BundleManifest, unitFiles texts: [String: [UInt8]]) -> [ReleaseUnit] {
     manifest.units.filter { $0.isEnabled }.flatMap { row -> [ReleaseUnit] in
       let conduct = row.conduct ?? conduct(of: row, texts[NodePaths.unitDirectory + row.name] ?? [])
       return row.startedNames.map { ReleaseUnit($0, row, conduct) }
@@ -40,9 +40,9 @@ final class ReleaseUnit {
   }
 
   /// Whether it has to wait for the other one. The last step of a boot is ordered after all services, and waits by itself.
-  func follows(_ other: ReleaseUnit) -> Bool {
+  func startsAfter(_ other: ReleaseUnit) -> Bool {
     let earlier = role == .step ? conduct.requires : conduct.after
-    return earlier.contains(other.row.name) || earlier.contains(other.name)
+    return earlier.contains(other.definition.name) || earlier.contains(other.name)
   }
 }
 

@@ -19,7 +19,7 @@ struct UnitHolds {
   func hold(
     _ changing: [String], of release: InstalledRelease, startingOnly onlyUnits: [String]
   ) throws(InstallerError) -> Bool {
-    let unrestored = try RestoreRecord(tree).unfinished(for: release).map { $0.name }
+    let unrestored = try RestoreRecord(tree).unfinishedRestores(for: release).map { $0.name }
     let isRestoring = !unrestored.isEmpty
     if isRestoring, onlyUnits.isEmpty { throw DataRequirements.missingDataError(for: unrestored) }
     let exempt =
@@ -50,7 +50,8 @@ struct UnitHolds {
   private func unitsNeeded(by names: [String], in release: InstalledRelease) -> [ReleaseUnit] {
     var needed = release.units.filter { names.isEmpty || names.contains($0.name) }
     func isMissingRequirement(_ unit: ReleaseUnit) -> Bool {
-      !needed.contains { $0 === unit } && needed.contains { $0.conduct.requires.contains(unit.row.name) }
+      !needed.contains { $0 === unit }
+        && needed.contains { $0.conduct.requires.contains(unit.definition.name) }
     }
     while let requirement = release.units.first(where: isMissingRequirement) { needed.append(requirement) }
     return needed

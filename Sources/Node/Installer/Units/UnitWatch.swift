@@ -4,12 +4,12 @@ internal import InstallerCalls
 /// Waits until units of a release live. It is made before they are started, to tell their next start from their last one.
 struct UnitWatch {
   /// How long a unit may take to become active, and to live, unless it asks for more; in seconds.
-  static let patience = 120
+  static let defaultTimeoutSeconds = 120
   /// The same for a unit of `--fail-fast` that answers 500.
   private static let patienceWithErrors: Int = 10
 
   /// Milliseconds until a service that is not ready is asked again: most are quick, and a slow one is asked less often.
-  static func pause(after waited: Int) -> Int { min(1000, max(100, waited / 10)) }
+  static func pollMilliseconds(afterWaiting waited: Int) -> Int { min(1000, max(100, waited / 10)) }
 
   private final class Watched {
     let unit: ReleaseUnit
@@ -73,7 +73,7 @@ struct UnitWatch {
   ) {
     self.activation = activation
     self.release = release
-    self.probes = ReleaseProbes(activation.context.tree, manifest: release.manifest)
+    self.probes = ReleaseProbes(tree: activation.context.tree, manifest: release.manifest)
     let forms = release.manifest.formsQuorum
     isAlone = isRollback || forms
     timeout = isRollback ? nil : activation.options.timeout
@@ -81,16 +81,17 @@ struct UnitWatch {
     activation.context.serviceManager.prefetchStatus(of: (units + reloading).names)
     self.units = (units + reloading).map { unit in
       // What tells that it lives; never a quorum.
-      var probes = [unit.row.live].compactMap { $0 }
-      if let ready = unit.row.ready, ready.quorum == nil { probes.append(ready) }
+      var probes = [unit.definition.live].compactMap { $0 }
+      if let ready = unit.definition.ready, ready.quorum == nil { probes.append(ready) }
       probes = isRollback ? [] : probes.filter { $0.quorum == nil || !forms }
       let clusterUnits = release.manifest.quorums.map { $0.unit }
       let usesCluster =
-        unit.role == .step || unit.row.ready?.quorum != nil || !unit.conduct.requires.isEmpty
-        || clusterUnits.contains { UnitText.runs(unit.row, as: $0) || unit.conduct.after.contains($0) }
+        unit.role == .step || unit.definition.ready?.quorum != nil || !unit.conduct.requires.isEmpty
+        || clusterUnits.contains { UnitText.runs(unit.definition, as: $0) || unit.conduct.after.contains($0) }
       return Watched(
         unit, probes: probes,
-        needsOthers: forms && unit.row.live == nil && (usesCluster || !previousUnits.contains(unit.name)),
+        needsOthers: forms && unit.definition.live == nil
+          && (usesCluster || !previousUnits.contains(unit.name)),
         before: activation.context.serviceManager.status(of: unit.name))
     }
     for watched in self.units.prefix(units.count) {
@@ -101,7 +102,7 @@ struct UnitWatch {
 
   func wait() throws(InstallerError) {
     let services = units.map { $0.unit }.filter { $0.role != .step }
-    let patience = timeout ?? services.reduce(Self.patience) { max($0, $1.conduct.startSeconds) }
+    let patience = timeout ?? services.reduce(Self.defaultTimeoutSeconds) { max($0, $1.conduct.startSeconds) }
     let began = calls.milliseconds()
     var deadline = began + patience * 1000
     var waiting = units
@@ -136,7 +137,7 @@ struct UnitWatch {
       }
       if now - began >= 1000 { for unit in late { tell(unit) } }
       // A process that dies at once was active for a moment: it is asked again a second later.
-      calls.pause(milliseconds: late.isEmpty ? 1000 : Self.pause(after: now - began))
+      calls.pause(milliseconds: late.isEmpty ? 1000 : Self.pollMilliseconds(afterWaiting: now - began))
       awaitProbes(of: waiting, since: began, until: min(deadline, now + 1000))
     }
   }
@@ -183,7 +184,7 @@ struct UnitWatch {
       }
     }
     while calls.milliseconds() < end, areSilent() {
-      calls.pause(milliseconds: Self.pause(after: calls.milliseconds() - began))
+      calls.pause(milliseconds: Self.pollMilliseconds(afterWaiting: calls.milliseconds() - began))
     }
   }
 
@@ -274,13 +275,13 @@ struct UnitWatch {
     }
     guard activation.context.isRunningSystem, !wanted.isEmpty,
       let sockets = ignoringIOErrors({ () throws(InstallerError) in
-        try ListeningSockets.all(activation.context.tree) { transport, _ in transport == "tcp" }
+        try ListeningSockets.find(in: activation.context.tree) { transport, _ in transport == "tcp" }
       })
     else { return "" }
     let bound: [ListeningSockets.Socket] = sockets.filter { wanted.contains($0.port) }
     guard bound.isEmpty else {
       let isUnsaid: Bool = release.manifest.ports.allSatisfy { $0.unit != unit || $0.address == nil }
-      return isUnsaid && bound.allSatisfy { !$0.isLoopback && !$0.isEverywhere }
+      return isUnsaid && bound.allSatisfy { !$0.isLoopback && !$0.isWildcard }
         ? "; it does not listen on the loopback address, so set the `network` of its port" : ""
     }
     let text = { (ports: [Int]) -> String in Set(ports.map { "\($0)" }).sorted().joined(separator: ", ") }

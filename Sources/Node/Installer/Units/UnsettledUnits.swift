@@ -45,7 +45,8 @@ struct UnsettledUnits {
     add(restarts: ending + addedOrRemoved, reloads: change.reloads)
     guard let old else { return }
     do throws(InstallerError) {
-      try ReleasesInUse(tree: tree).note(leaving: old, ending: ending, context.serviceManager)
+      try ReleasesInUse(tree: tree).recordRunningServices(
+        of: old, endingUnits: ending, using: context.serviceManager)
     } catch {
       context.console.log(.warning, error.message)
     }

@@ -10,9 +10,10 @@ struct PlainRequest {
 
   private var calls: any InstallerCalls { client.calls }
 
-  func send(_ request: WebRequest) -> WebClient.Answer {
+  func send(_ request: WebRequest) -> WebClient.Response {
     let start = calls.milliseconds()
-    switch client.connect(to: address, by: start + min(seconds, WebClient.secondsToConnect) * 1000) {
+    switch client.connect(to: address, deadline: start + min(seconds, WebClient.connectTimeoutSeconds) * 1000)
+    {
     case .failure(let failure): return .failure(failure)
     case .success(let stream):
       defer { _ = calls.close(stream) }
@@ -23,14 +24,14 @@ struct PlainRequest {
   }
 
   private func bytes(of request: WebRequest) -> [UInt8] {
-    let port = address.portOrStandard == 80 ? "" : ":\(address.portOrStandard)"
+    let port = address.effectivePort == 80 ? "" : ":\(address.effectivePort)"
     var standard: [WebRequest.Header] = [
       ("Host", address.bracketedHost + port), ("User-Agent", "imagegen-install"), ("Accept", "*/*"),
       ("Connection", "close"),
     ]
     if let body = request.body { standard.append(("Content-Length", "\(body.count)")) }
     var head = "\(request.method) \(address.path)\(address.query) HTTP/1.1\r\n"
-    for header in request.headers(after: standard) { head += "\(header.name): \(header.value)\r\n" }
+    for header in request.allHeaders(withDefaults: standard) { head += "\(header.name): \(header.value)\r\n" }
     return Array((head + "\r\n").utf8) + (request.body ?? [])
   }
 
@@ -44,15 +45,17 @@ struct PlainRequest {
     }
   }
 
-  private func answer(from stream: Int32, by deadline: Int) -> WebClient.Answer {
+  private func answer(from stream: Int32, by deadline: Int) -> WebClient.Response {
     var reader = ResponseReader()
     var buffer = [UInt8](repeating: 0, count: 16 << 10)
     while true {
       let count = calls.receive(stream, &buffer, milliseconds: deadline - calls.milliseconds())
-      if count == 0 { return reader.answerAtEnd }
+      if count == 0 { return reader.responseAtEndOfStream }
       if count == -Int(NodeErrno.wouldBlock.number) { continue }
-      if count < 0 { return .failure(count == -Int(NodeErrno.timedOut.number) ? .timedOut : .cut) }
-      if let answer = reader.take(buffer[..<count]) { return answer }
+      if count < 0 {
+        return .failure(count == -Int(NodeErrno.timedOut.number) ? .timedOut : .connectionClosed)
+      }
+      if let answer = reader.consume(buffer[..<count]) { return answer }
     }
   }
 }

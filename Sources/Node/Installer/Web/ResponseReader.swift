@@ -3,7 +3,7 @@ internal import Bundles
 /// Reads one answer of HTTP/1 (RFC 9112) as its pieces arrive. Interim answers are passed over.
 struct ResponseReader {
   /// Bytes that may come before a body, and between two of its chunks.
-  static let headLimit = 100 << 10
+  static let headerSizeLimit = 100 << 10
 
   /// What is expected next.
   private enum Part {
@@ -30,7 +30,7 @@ struct ResponseReader {
   init(isDecoded: Bool = false) { self.isDecoded = isDecoded }
 
   /// The answer, once these bytes have completed or spoilt it.
-  mutating func take(_ bytes: ArraySlice<UInt8>) -> WebClient.Answer? {
+  mutating func consume(_ bytes: ArraySlice<UInt8>) -> WebClient.Response? {
     var rest = bytes
     while !rest.isEmpty {
       switch part {
@@ -50,22 +50,22 @@ struct ResponseReader {
   }
 
   /// The answer if no more bytes come.
-  var answerAtEnd: WebClient.Answer {
-    if case .rest = part { whole } else { .failure(.cut) }
+  var responseAtEndOfStream: WebClient.Response {
+    if case .rest = part { whole } else { .failure(.connectionClosed) }
   }
 
-  private var whole: WebClient.Answer { .status(status, body, location: location) }
+  private var whole: WebClient.Response { .status(status, body, location: location) }
 
   /// Takes up to so many bytes of the body; how many of them are still to come.
   private mutating func keep(_ count: Int, of rest: inout ArraySlice<UInt8>) -> Int {
     let piece = rest.prefix(count)
-    body += piece.prefix(WebClient.limit - body.count)
+    body += piece.prefix(WebClient.bodySizeLimit - body.count)
     rest = rest.dropFirst(piece.count)
     headCount = 0
     return count - piece.count
   }
 
-  private mutating func takeLine(_ rest: inout ArraySlice<UInt8>) -> WebClient.Answer? {
+  private mutating func takeLine(_ rest: inout ArraySlice<UInt8>) -> WebClient.Response? {
     let piece = rest.prefix { $0 != 10 }
     let isComplete = piece.count < rest.count
     rest = rest.dropFirst(piece.count + 1)
@@ -75,7 +75,7 @@ struct ResponseReader {
     if case .statusLine = part, !zip(line, "HTTP/".utf8).allSatisfy({ $0 == $1 }) {
       return .failure(.notHTTP)
     }
-    guard headCount <= Self.headLimit else {
+    guard headCount <= Self.headerSizeLimit else {
       return .failure(.other("the headers of the answer are too long"))
     }
     guard isComplete else { return nil }
@@ -84,7 +84,7 @@ struct ResponseReader {
     return read(text)
   }
 
-  private mutating func read(_ line: ArraySlice<UInt8>) -> WebClient.Answer? {
+  private mutating func read(_ line: ArraySlice<UInt8>) -> WebClient.Response? {
     switch part {
     case .statusLine:
       let words = line.split(separator: 32)
@@ -96,11 +96,12 @@ struct ResponseReader {
     case .header:
       if line.isEmpty { return beginBody() }
       if location == nil, Self.lowercased(line.prefix(9)) == "location:" {
-        location = String(decoding: ProbeAnswer.trimmed(line.dropFirst(9)), as: UTF8.self)
+        location = String(decoding: ByteMatcher.trimmingWhitespace(from: line.dropFirst(9)), as: UTF8.self)
       }
       if !isDecoded, !readHeader(line) { return .failure(.notHTTP) }
     case .chunkSize:
-      guard let size = Self.number(ProbeAnswer.trimmed(line.prefix { $0 != 59 }), radix: 16) else {
+      guard let size = Self.number(ByteMatcher.trimmingWhitespace(from: line.prefix { $0 != 59 }), radix: 16)
+      else {
         return .failure(.notHTTP)
       }
       part = size == 0 ? .trailer : .chunk(size)
@@ -122,20 +123,22 @@ struct ResponseReader {
     switch Self.lowercased(line[..<colon]) {
     case "content-length":
       for value in values {
-        guard let number = Self.number(ProbeAnswer.trimmed(value), radix: 10), length ?? number == number
+        guard let number = Self.number(ByteMatcher.trimmingWhitespace(from: value), radix: 10),
+          length ?? number == number
         else {
           return false
         }
         length = number
       }
-    case "transfer-encoding": coding = values.last.map { Self.lowercased(ProbeAnswer.trimmed($0)) }
+    case "transfer-encoding":
+      coding = values.last.map { Self.lowercased(ByteMatcher.trimmingWhitespace(from: $0)) }
     default: break
     }
     return true
   }
 
   /// As RFC 9112, 6.3.
-  private mutating func beginBody() -> WebClient.Answer? {
+  private mutating func beginBody() -> WebClient.Response? {
     if status < 200 {
       part = .statusLine
     } else if status == 204 || status == 304 {

@@ -9,7 +9,7 @@ struct WebAddress {
   var query: String
 
   var isSecure: Bool { scheme == "https" }
-  var portOrStandard: Int { port ?? (isSecure ? 443 : 80) }
+  var effectivePort: Int { port ?? (isSecure ? 443 : 80) }
   /// The host as a URL has it: an IPv6 address in brackets.
   var bracketedHost: String { host.utf8.contains(58) ? "[" + host + "]" : host }
   /// The URL without its path and query.
@@ -30,9 +30,9 @@ struct WebAddress {
     query = String(decoding: target.dropFirst(written.count), as: UTF8.self)
     guard !authority.contains(64) else { return nil }
     let name = String(decoding: authority, as: UTF8.self)
-    if let (host, port) = Self.hostAndPort(name) {
+    if let (host, port) = Self.parseEndpoint(name) {
       (self.host, self.port) = (host, port)
-    } else if let (host, _) = Self.hostAndPort(name + ":1") {
+    } else if let (host, _) = Self.parseEndpoint(name + ":1") {
       (self.host, port) = (host, nil)
     } else {
       return nil
@@ -52,7 +52,7 @@ struct WebAddress {
   }
 
   /// `HOST:PORT`, an IPv6 address in brackets.
-  static func hostAndPort(_ text: String) -> (host: String, port: Int)? {
+  static func parseEndpoint(_ text: String) -> (host: String, port: Int)? {
     let bytes = Array(text.utf8)
     guard let colon = bytes.lastIndex(of: 58),
       let port = Int(String(decoding: bytes[(colon + 1)...], as: UTF8.self)),

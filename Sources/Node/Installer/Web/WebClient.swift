@@ -13,19 +13,19 @@ struct WebClient {
   var root = "/"
 
   /// What came of a request.
-  enum Answer: Equatable {
+  enum Response: Equatable {
     case status(Int, [UInt8], location: String? = nil)
-    case failure(WebFailure)
+    case failure(WebError)
   }
 
   /// Bytes of an answer that are kept; what follows is left out.
-  static let limit = 1 << 20
+  static let bodySizeLimit = 1 << 20
   /// Of the time of a request, what making the connection may take.
-  static let secondsToConnect = 5
+  static let connectTimeoutSeconds = 5
 
-  func send(_ request: WebRequest, seconds: Int) -> Answer {
+  func send(_ request: WebRequest, timeoutSeconds seconds: Int) -> Response {
     guard let address = WebAddress(request.url) else { return .failure(.other("not a URL")) }
-    if let problem = request.problem { return .failure(.other(problem)) }
+    if let problem = request.validationError { return .failure(.other(problem)) }
     let seconds = max(1, seconds)
     guard address.isSecure else {
       return PlainRequest(client: self, address: address, seconds: seconds).send(request)
@@ -39,16 +39,16 @@ struct WebClient {
   }
 
   /// A connection to the first of a host's addresses that takes one. All times are of `calls.milliseconds`.
-  func connect(to address: WebAddress, by deadline: Int) -> Result<Int32, WebFailure> {
+  func connect(to address: WebAddress, deadline: Int) -> Result<Int32, WebError> {
     let folder = calls.openNamed(root, isFolder: true)
-    let addresses = NameTable(tree: NodeTree(calls: calls, root: folder))
-      .addresses(address.host, milliseconds: deadline - calls.milliseconds())
+    let addresses = NameResolver(tree: NodeTree(calls: calls, root: folder))
+      .resolve(address.host, timeoutMilliseconds: deadline - calls.milliseconds())
     if folder >= 0 { _ = calls.close(folder) }
-    var failure: WebFailure?
+    var failure: WebError?
     for (index, candidate) in addresses.enumerated() {
       // An address that is silent leaves time for the others.
       let share = (deadline - calls.milliseconds()) / (addresses.count - index)
-      let stream = calls.openStream(candidate, port: address.portOrStandard, milliseconds: share)
+      let stream = calls.openStream(candidate, port: address.effectivePort, milliseconds: share)
       if stream >= 0 { return .success(stream) }
       // The first is the one that the node prefers.
       failure =
@@ -58,7 +58,7 @@ struct WebClient {
   }
 
   /// What a server says of a failure, short enough for a line of a log.
-  static func words(_ body: [UInt8]) -> String? {
+  static func printableExcerpt(of body: [UInt8]) -> String? {
     let text = body.prefix(200).map { (33...126).contains($0) ? $0 : 32 }.split(separator: 32)
     return text.isEmpty ? nil : String(decoding: Array(text.joined(separator: [32])), as: UTF8.self)
   }

@@ -4,7 +4,7 @@ extension WebRequest {
   /// Returns the request that follows a redirect within the site, or `nil` if the answer is no such redirect.
   ///
   /// The new request has the same scheme, address, port and headers, whatever the `Location` says.
-  func redirected(by answer: WebClient.Answer) -> WebRequest? {
+  func redirected(by answer: WebClient.Response) -> WebRequest? {
     guard case .status(let status, _, let location?) = answer, [301, 302, 303, 307, 308].contains(status),
       !location.isEmpty, let address = WebAddress(url),
       let target = WebAddress(Self.absoluteURL(for: Self.percentEncoded(location), relativeTo: address)),
@@ -23,7 +23,7 @@ extension WebRequest {
       site.scheme = target.scheme
       // Servers often add the port on which they listen to the name that they were sent.
       return BundleManifest.lowercased(site.host) == BundleManifest.lowercased(target.host)
-        && [site.portOrStandard, address.portOrStandard].contains(target.portOrStandard)
+        && [site.effectivePort, address.effectivePort].contains(target.effectivePort)
     }
   }
 

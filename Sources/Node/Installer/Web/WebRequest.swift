@@ -12,7 +12,7 @@ struct WebRequest {
   var body: [UInt8]?
 
   /// Why it cannot be sent as it is: a line break would begin another header. Values may be secret and are not shown.
-  var problem: String? {
+  var validationError: String? {
     guard Self.isToken(method) else { return "invalid method" }
     let wrong = headers.first { header in
       !Self.isToken(header.name) || header.value.utf8.contains { ($0 < 32 && $0 != 9) || $0 == 127 }
@@ -21,7 +21,7 @@ struct WebRequest {
   }
 
   /// Its headers, behind the standard ones that they do not replace.
-  func headers(after standard: [Header]) -> [Header] {
+  func allHeaders(withDefaults standard: [Header]) -> [Header] {
     let names = headers.map { BundleManifest.lowercased($0.name) }
     let all = standard + (body == nil ? [] : [(name: "Content-Type", value: "application/json")])
     return all.filter { !names.contains(BundleManifest.lowercased($0.name)) } + headers
