@@ -97,6 +97,7 @@ final class Console {
     }
   }
 
+  /// Sanitizes a log line, writes it as text or JSON, and remembers its message if it is an error.
   private func writeLog(_ line: LogLine, fields: [JSONValue.Member] = []) {
     var line = line
     line.message = Self.sanitized(line.message)
@@ -112,6 +113,7 @@ final class Console {
     }
   }
 
+  /// Writes a sanitized line to standard error.
   private func writeErrorLine(_ text: String) { write(Self.sanitizedBytes(of: text) + [ASCII.newline], true) }
 
   /// Returns an error in the form `label[rule]: subject: message`.
@@ -120,6 +122,7 @@ final class Console {
     return "\(label)\(rule): \(error.messageWithSubject)"
   }
 
+  /// Returns the text with `?` for each byte that is not printable ASCII.
   private static func sanitized(_ text: String) -> String {
     String(decoding: sanitizedBytes(of: text), as: UTF8.self)
   }

@@ -98,8 +98,8 @@ struct Activation {
       try switchUnits(from: release, to: release, alsoStarting: idleUnits)
     } else {
       try UnitReload(context: context).run(removing: unsettled.restarts, of: nil)
-      try SystemSettings(context: context, old: nil, new: nil, isRollback: true).apply(
-        reloading: unsettled.reloads)
+      let settings = SystemSettings(context: context, old: nil, new: nil, isRollback: true)
+      try settings.apply(reloading: unsettled.reloads)
       unsettled.clear()
     }
     return true

@@ -8,7 +8,9 @@ internal import InstallerCalls
 enum ReleaseTarget {
   /// There are too few units to order, or the root is not running.
   case unused
+  /// The target's file already wants these units.
   case unchanged
+  /// The target's file is new, so systemd has to reload.
   case written
 
   /// The target's name, or nothing if it is unused.

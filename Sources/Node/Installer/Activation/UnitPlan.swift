@@ -25,6 +25,7 @@ final class UnitPlan {
   /// The changed units that `--only` leaves for later.
   let deferred: [ReleaseUnit]
 
+  /// Plans from the change, the records of interrupted runs and the units' states. `idleUnits` start even if unchanged.
   init(
     from old: InstalledRelease?, to new: InstalledRelease, change: ReleaseChange?, idleUnits: [String],
     isRollback: Bool, activation: Activation

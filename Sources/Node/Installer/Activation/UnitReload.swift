@@ -10,13 +10,13 @@ struct UnitReload {
   /// Stops the removed units and runs `systemctl daemon-reload`.
   ///
   /// They stop first, because systemd would then no longer know their `ExecStop=`, and a firewall would stay closed. The
-  /// host's own units, such as sshd, restart with their own files instead, unless they are in `disabled`.
+  /// host's own units, such as sshd, restart with their own files instead, unless they are in `disabledUnits`.
   func run(
-    removing removed: [String], of release: InstalledRelease?, keepingStopped disabled: [String] = []
+    removing removed: [String], of release: InstalledRelease?, keepingStopped disabledUnits: [String] = []
   ) throws(InstallerError) {
     _ = ignoringIOErrors { () throws(InstallerError) in try LoadedUnits(tree: context.tree).invalidate() }
     manager.prefetchStatus(of: removed)
-    let returning = context.hostUnits.load().filter { removed.contains($0) && !disabled.contains($0) }
+    let returning = context.hostUnits.load().filter { removed.contains($0) && !disabledUnits.contains($0) }
     // A unit that is not loaded has stopped already, and systemctl(1) would fail on it.
     let running = removed.filter { !returning.contains($0) && manager.state(of: $0) != "inactive" }
     stop(running, of: release)

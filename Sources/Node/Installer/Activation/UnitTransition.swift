@@ -42,7 +42,7 @@ final class UnitTransition {
     try reloadDaemons()
     try startUnits(through: target)
     startPackageUnits()
-    try watch.wait()
+    try watch.waitUntilLive()
     try reopenDroppedPorts()
     context.unsettledUnits.clear()
     if !plan.deferred.isEmpty { context.unsettledUnits.add(restarts: plan.deferred.names) }
@@ -117,10 +117,11 @@ final class UnitTransition {
     let later = (plan.starting + plan.reloading).filter { !early.names.contains($0.name) }
     guard !early.isEmpty, !early.contains(where: { later.contains(where: $0.startsAfter) }) else { return }
     let watch = UnitWatch(
-      activation: activation, release: new, units: early, reloading: [], previousUnits: [], isRollback: false)
+      activation: activation, release: new, starting: early, reloading: [], previousUnits: [],
+      isRollback: false)
     try manager.run(["start", "--no-block"], on: early)
     do throws(InstallerError) {
-      try watch.wait()
+      try watch.waitUntilLive()
     } catch {
       guard plan.isRollback else { throw error }
       context.console.log(.warning, error.message)
@@ -143,7 +144,7 @@ final class UnitTransition {
   private func makeWatch() -> UnitWatch {
     UnitWatch(
       activation: activation, release: new,
-      units: plan.starting.filter { !plan.isRollback || $0.role != .step },
+      starting: plan.starting.filter { !plan.isRollback || $0.role != .step },
       reloading: plan.reloading, previousUnits: plan.isRollback ? [] : plan.old?.managedUnits ?? [],
       isRollback: plan.isRollback)
   }

@@ -10,6 +10,7 @@ enum HelpText {
       + optionLines
   }
 
+  /// Returns a command's line in the help: its name and operands, and its summary in a second column.
   private static func line(for command: CommandName) -> String {
     let placeholder = command.operands.placeholder
     let synopsis = placeholder.isEmpty ? command.rawValue : "\(command.rawValue) \(placeholder)"

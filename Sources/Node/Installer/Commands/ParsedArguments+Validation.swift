@@ -36,6 +36,7 @@ extension ParsedArguments {
     try reject("--check is an option of plan", if: alsoChecks && command != .plan)
   }
 
+  /// Throws a usage error if an option of `rollback` is given to another command or contradicts another one.
   private func validateRollbackOptions(for command: CommandName) throws(InstallerError) {
     let isRollback = command == .rollback
     let hasTarget = rollback.target != nil
@@ -50,6 +51,7 @@ extension ParsedArguments {
       if: hasTarget && (rollback.requiresUnconfirmedRelease || rollback.waitsForConfirmation))
   }
 
+  /// Throws a usage error if an option for starting, watching or confirming services does not suit the command.
   private func validateActivationOptions(for command: CommandName) throws(InstallerError) {
     let installs = command == .install || command == .secrets
     let watchesServices = installs || (rollback.target != nil && !rollback.isPermanent)
@@ -76,6 +78,7 @@ extension ParsedArguments {
       if: movesUnits && command != .install && command != .rollback)
   }
 
+  /// Throws a usage error if an option about the bundle or the node's data does not suit the command.
   private func validateInstallOptions(for command: CommandName) throws(InstallerError) {
     let writesRelease = command == .stage || command == .install
     if !writesRelease, command != .check, command != .plan {

@@ -30,6 +30,7 @@ final class ParsedArguments {
   private(set) var endedRolloutID: String?
 
   private var positionals: [String] = []
+  /// The arguments that have not been parsed yet.
   private var remaining: ArraySlice<String>
 
   /// The arguments after the command's name that are not options.
@@ -69,6 +70,7 @@ final class ParsedArguments {
     }
   }
 
+  /// Stores one option, and consumes its value if it takes one. `--` makes all remaining arguments positional.
   private func parse(_ option: Option) throws(InstallerError) {
     switch option.name {
     case "--":
@@ -105,6 +107,7 @@ final class ParsedArguments {
     return true
   }
 
+  /// Consumes and stores an option's value, and throws if it is invalid or the option is unknown.
   private func parseValue(of option: Option) throws(InstallerError) {
     switch option.name {
     case "--root": global.root = try takeValue(of: option)
@@ -147,6 +150,7 @@ final class ParsedArguments {
     return value
   }
 
+  /// Consumes an option's value, which must name a rule that can be skipped.
   private func takeSkippableRule(of option: Option) throws(InstallerError) -> NodeRule {
     let value = try takeValue(of: option)
     guard let rule = NodeRule(rawValue: value), rule.isWaivable else {
@@ -156,6 +160,7 @@ final class ParsedArguments {
     return rule
   }
 
+  /// Consumes an option's value, which must be a valid ID of a rollout.
   private func takeRolloutID(of option: Option) throws(InstallerError) -> String {
     let value = try takeValue(of: option)
     guard Lease.isValidRolloutID(value) else {
@@ -164,6 +169,7 @@ final class ParsedArguments {
     return value
   }
 
+  /// Consumes an option's value, which must be a non-negative integer.
   private func takeSequenceNumber(of option: Option) throws(InstallerError) -> Int {
     guard let number = Int(try takeValue(of: option)), number >= 0 else {
       throw InstallerError(.usage, "\(option.name) needs a sequence number")
@@ -171,6 +177,7 @@ final class ParsedArguments {
     return number
   }
 
+  /// Consumes an option's value, which must be a number of seconds up to one day.
   private func takeTimeout(of option: Option) throws(InstallerError) -> Int {
     guard let seconds = Int(try takeValue(of: option)), (0...Self.secondsPerDay).contains(seconds) else {
       throw InstallerError(.usage, "--timeout needs a number of seconds, at most one day")

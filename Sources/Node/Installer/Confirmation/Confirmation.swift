@@ -44,6 +44,7 @@ struct Confirmation {
       help: "run `imagegen-install confirm \(shortID)`, or `rollback` to leave it")
   }
 
+  /// Parses a record of the form `RELEASE SECONDS [again]`, or returns `nil` if it is malformed.
   private static func decode(_ bytes: [UInt8]) -> Confirmation? {
     let fields = bytes.split { $0 == ASCII.space || $0 == ASCII.newline }.map {
       String(decoding: $0, as: UTF8.self)

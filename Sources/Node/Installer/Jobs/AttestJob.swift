@@ -10,6 +10,7 @@ struct AttestJob {
 
   private var console: Console { context.console }
 
+  /// Reports the changed and added files, and returns `.layout` if anything differs from the release.
   func run() throws(InstallerError) -> ExitCode {
     let release = try context.releases.requireActive()
     let integrity = ReleaseIntegrity(of: release, in: context)
@@ -22,9 +23,8 @@ struct AttestJob {
     } catch {
       console.log(.warning, "this node would no longer take the active release: \(error.message)")
     }
-    let addedPaths = try WrittenFiles(in: context.tree, of: release).paths.prefix(Self.addedFileLimit).map {
-      "/" + $0
-    }
+    let writtenPaths = try WrittenFiles(in: context.tree, of: release).paths
+    let addedPaths = writtenPaths.prefix(Self.addedFileLimit).map { "/" + $0 }
     if context.options.isJSON {
       let statement = DriftStatement(
         differences: differences.map { .init(path: "/" + $0.path, what: $0.reason) }, added: addedPaths)

@@ -7,6 +7,7 @@ struct CheckJob {
   let context: InstallerContext
   let options: InstallOptions
 
+  /// Opens the bundle, runs all checks on it, and returns the exit status.
   func run() throws(InstallerError) -> ExitCode {
     try IncomingBundle.open(options, in: context) { incoming throws(InstallerError) in
       try check(incoming, warnsOfAbandonedData: true)

@@ -9,6 +9,7 @@ struct ConfirmJob {
 
   private var tree: NodeTree { context.tree }
 
+  /// Confirms the active release under the lock, and throws if it is not the named one. It can be repeated.
   func run() throws(InstallerError) -> ExitCode {
     try ExclusiveAccess(context: context).runOnInstalledNode { () throws(InstallerError) in
       defer { context.releases.refillDiskReserve() }

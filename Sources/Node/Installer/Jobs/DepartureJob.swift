@@ -13,6 +13,7 @@ struct DepartureJob {
   private var activation: Activation { .init(context: context, options: activationOptions) }
   private var managesRunningUnits: Bool { context.isRunningSystem && context.options.managesUnits }
 
+  /// Takes imagegen off the host and deletes this program, or only prints the plan in a dry run.
   func run() throws(InstallerError) -> ExitCode {
     try context.requireRootUser()
     guard try tree.status("etc/NIXOS") == nil else {
@@ -36,6 +37,7 @@ struct DepartureJob {
     return status
   }
 
+  /// Prints what the departure would do, and throws if it could not begin.
   private func printPlan() throws(InstallerError) {
     try Departure.requireNone(in: tree, except: kind)
     var plan = DeparturePlan()
@@ -104,8 +106,8 @@ struct DepartureJob {
       UnitHolds(context: context).releaseAll()
     }
     try context.confinement.removeReleaseRules()
-    let records = InstallerFiles(tree: tree)
-    try records.removeReleases(for: kind)
+    let installerFiles = InstallerFiles(tree: tree)
+    try installerFiles.removeReleases(for: kind)
     for path in loginFiles where try tree.hasDirectories(above: path) { try tree.remove(path) }
     try CreatedDirectories(tree: tree).removeEmptyDirectories(notNeededBy: nil)
     if managesRunningUnits {
@@ -116,6 +118,6 @@ struct DepartureJob {
         console.log(.warning, error.message)
       }
     }
-    try records.removeRemainingRecords()
+    try installerFiles.removeRemainingRecords()
   }
 }

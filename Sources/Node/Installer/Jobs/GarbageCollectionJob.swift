@@ -5,6 +5,7 @@ internal import InstallerCalls
 struct GarbageCollectionJob {
   let context: InstallerContext
 
+  /// Deletes the staged and unused releases and prints their paths, unless a confirmation is pending.
   func run() throws(InstallerError) -> ExitCode {
     guard try context.hasStateDirectory() else { return .done }
     return try ExclusiveAccess(context: context).run { outcome throws(InstallerError) in

@@ -9,6 +9,7 @@ struct HoldJob {
   /// The duration of the lease, or `nil` to end it.
   let seconds: Int?
 
+  /// Updates the lease, and prints whether the rollout holds the node.
   func run() throws(InstallerError) {
     try context.requireRootUser()
     let lease = try Lease.update(in: context.tree, rolloutID: rolloutID, seconds: seconds)

@@ -10,6 +10,7 @@ struct InstallJob {
   private var tree: NodeTree { context.tree }
   private var activation: Activation { .init(context: context, options: activationOptions) }
 
+  /// Installs the bundle under the lock. If it is already active, only starts the units that are not running.
   func run() throws(InstallerError) -> ExitCode {
     try IncomingBundle.openAndLockNode(options, in: context) { incoming throws(InstallerError) in
       if try incoming.loadStagedRelease() == nil { try incoming.verifyBeforeStaging() }

@@ -40,9 +40,8 @@ struct ListReleasesJob {
     var entry = KeptRelease(id: release.id, release.manifest)
     let restoredPaths = release.secrets.filter { !active.secrets.contains($0) }
     entry.restoredSecrets = restoredPaths.map { "/" + $0 }
-    entry.replacedSecrets = try history.readSecrets(replacedSince: release, in: tree).keys.sorted().map {
-      "/" + $0
-    }
+    let replacedSecrets = try history.readSecrets(replacedSince: release, in: tree)
+    entry.replacedSecrets = replacedSecrets.keys.sorted().map { "/" + $0 }
     var restoredSecrets: [String: [UInt8]] = [:]
     for path in restoredPaths { restoredSecrets[path] = try release.readSecret(at: path, in: tree) }
     let change = active.change(

@@ -13,6 +13,7 @@ struct PlanJob {
 
   private var console: Console { context.console }
 
+  /// Prints the plan, and then runs the checks if `--check` asks for them.
   func run() throws(InstallerError) -> ExitCode {
     try IncomingBundle.open(options, in: context) { incoming throws(InstallerError) in
       do throws(InstallerError) {

@@ -14,6 +14,7 @@ struct RollbackJob {
   private var activation: Activation { .init(context: context, options: activationOptions) }
   private var unconfirmedRollback: UnconfirmedRollback { .init(activation: activation) }
 
+  /// Rolls back to the release of `--to`, or else undoes an unconfirmed release, or else returns to the previous one.
   func run() throws(InstallerError) -> ExitCode {
     guard try context.hasStateDirectory() else {
       throw InstallerError(.layout, "there is no previous release")
@@ -29,6 +30,7 @@ struct RollbackJob {
     }
   }
 
+  /// Switches to the most recent kept release, and throws if there is none.
   private func rollBackToPreviousRelease() throws(InstallerError) -> ExitCode {
     let history = try context.releases.loadHistory()
     let previous = try InstalledRelease.load(at: NodePaths.previous, in: tree)

@@ -12,6 +12,7 @@ struct SecretsJob {
   private var tree: NodeTree { context.tree }
   private var console: Console { context.console }
 
+  /// Checks the secrets that have changed, if any, and installs them under the lock.
   func run() throws(InstallerError) -> ExitCode {
     try ExclusiveAccess(context: context).runOnInstalledNode { () throws(InstallerError) in
       let active = try context.releases.requireActive()
@@ -32,9 +33,8 @@ struct SecretsJob {
   /// Returns the delivered secrets that differ from the node's, by path. Throws if one would replace a file of the host.
   private func readChangedSecrets(of active: InstalledRelease) throws(InstallerError) -> [String: [UInt8]] {
     var changed: [String: [UInt8]] = [:]
-    for (path, value) in try SecretDirectory.readSecrets(
-      of: active.manifest, from: directory, calls: tree.calls)
-    {
+    let delivered = try SecretDirectory.readSecrets(of: active.manifest, from: directory, calls: tree.calls)
+    for (path, value) in delivered {
       if active.secrets.contains(path) {
         if try active.readSecret(at: path, in: tree) != value { changed[path] = value }
       } else if try tree.find(path) != nil,

@@ -8,6 +8,7 @@ struct StageJob {
   let context: InstallerContext
   let options: InstallOptions
 
+  /// Stages the bundle under the lock, unless it is already staged or active, and prints the ID of its release.
   func run() throws(InstallerError) -> ExitCode {
     try IncomingBundle.openAndLockNode(options, in: context) { incoming throws(InstallerError) in
       // A bundle that was damaged on its way is not worth an installation of packages.

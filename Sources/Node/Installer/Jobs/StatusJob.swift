@@ -20,6 +20,7 @@ struct StatusJob {
     logWarnings(about: state)
   }
 
+  /// Prints the active release with its skipped rules, and the IDs of the previous and staged ones.
   private func printReleases(in state: NodeState) {
     guard let active = state.active else { return console.printResult("no release is installed") }
     console.printResult("active: \(active.title), sequence \(active.manifest.sequence), \(active.id)")

@@ -5,6 +5,7 @@ internal import InstallerCalls
 struct UpgradeJob {
   let context: InstallerContext
 
+  /// Upgrades the packages under the lock, prints the result, and validates the release's sources for apt.
   func run() throws(InstallerError) -> ExitCode {
     try ExclusiveAccess(context: context).runOnInstalledNode { () throws(InstallerError) in
       guard let packages = context.findPackageManager() else {

@@ -34,6 +34,7 @@ struct VerifyJob {
     }
   }
 
+  /// Prints a verified bundle's node, version, sequence and number of files, as text or JSON.
   private func printSummary(of bundle: OpenBundle) {
     let manifest = bundle.manifest
     let fileCount = manifest.files.reduce(0) { $0 + ($1.tree?.files ?? 1) }

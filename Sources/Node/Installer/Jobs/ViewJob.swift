@@ -9,6 +9,7 @@ struct ViewJob {
   /// The absolute path of the directory in which the view leaves its layers (`--layers`).
   let layersDirectory: String?
 
+  /// Mounts the named release if it is staged, does nothing if it is active, and throws otherwise.
   func run() throws(InstallerError) {
     guard context.isRunningSystem else {
       throw InstallerError(.usage, "view works on the running system only")

@@ -2,70 +2,78 @@ internal import Bundles
 internal import Digests
 internal import InstallerCalls
 
-/// Knows whether systemd has loaded the units of a release already. A reload takes it a quarter of a second.
+/// The record of the unit files that systemd has loaded. It avoids needless reloads, which take a quarter of a second.
 struct LoadedUnits {
-  let tree: NodeTree
-
-  /// Where systemd and the generators of all systems read.
-  private static let folders: [String] = [
+  /// The beginnings of the paths that systemd and its standard generators read.
+  private static let systemdPathPrefixes: [String] = [
     "etc/systemd/", "usr/lib/systemd/", "lib/systemd/", "usr/local/lib/systemd/", "etc/containers/",
     "usr/share/containers/", "etc/init.d/", "etc/fstab", "etc/crypttab",
   ]
 
+  let tree: NodeTree
+
+  /// Returns whether systemd is known to have loaded the same files as the release has.
   func areUpToDate(with release: InstalledRelease) -> Bool {
-    guard let stamp = stamp(of: release) else { return false }
-    return tree.readWords(in: NodePaths.loadedUnits) == [[stamp]]
+    guard let fingerprint = computeFingerprint(of: release) else { return false }
+    return tree.readWords(in: NodePaths.loadedUnits) == [[fingerprint]]
   }
 
-  /// After a reload. Without this record, the next release only reloads once more.
+  /// Records that systemd has loaded the release's files. A failure is ignored, as it only costs another reload.
   func recordReload(of release: InstalledRelease) {
-    guard let stamp = stamp(of: release) else { return }
+    guard let fingerprint = computeFingerprint(of: release) else { return }
     _ = ignoringIOErrors { () throws(InstallerError) in
-      try tree.writeVolatile(stamp + "\n", to: NodePaths.loadedUnits)
+      try tree.writeVolatile(fingerprint + "\n", to: NodePaths.loadedUnits)
     }
   }
 
+  /// Removes the record, so that the next activation reloads systemd.
   func invalidate() throws(InstallerError) {
     if try tree.find(NodePaths.loadedUnits) != nil { try tree.remove(NodePaths.loadedUnits) }
   }
 
-  /// The date for a file of the next release that says the same as in the active one. With a later date, systemd would
-  /// ask for a reload.
+  /// Returns the modification time that an unchanged unit file has in the active release, or `nil` for any other file.
+  ///
+  /// The new copy keeps that time, because systemd would ask for a reload if it were later.
   static func inheritedModificationTime(
-    of file: BundleManifest.File, from active: InstalledRelease?, keptBlobs kept: KeptBlobs
+    of file: BundleManifest.File, from active: InstalledRelease?, keptBlobs: KeptBlobs
   ) -> Int? {
     guard file.path.hasPrefix(NodePaths.unitDirectory), let active,
-      let former = active.manifest.files.first(where: { $0.path == file.path }),
-      former.body ?? former.digest == file.body ?? file.digest
+      let activeFile = active.manifest.files.first(where: { $0.path == file.path }),
+      (activeFile.body ?? activeFile.digest) == (file.body ?? file.digest)
     else { return nil }
-    let path: String = NodePaths.stored(file.path, in: active.id)
-    return kept.digests.findFile(at: path, withDigest: former.digest, size: former.size, in: kept.tree)?
-      .modified
+    let status = keptBlobs.digests.findFile(
+      at: NodePaths.stored(file.path, in: active.id), withDigest: activeFile.digest, size: activeFile.size,
+      in: keptBlobs.tree)
+    return status?.modified
   }
 
-  /// Of all that systemd may read. A package can bring a generator for its files, so only those of generated units are
-  /// known to be of no concern.
-  private func stamp(of release: InstalledRelease) -> String? {
-    let table: UnitTable = UnitTable(release.manifest.units)
-    let own: Set<String> = Set(release.manifest.units.filter { !$0.isExisting }.map { $0.name })
-    var lines: [String] = release.enablingLinks.map { $0.key + " " + $0.value }.sorted()
+  /// Returns a digest of all in a release that systemd may read, or `nil` if the time of a unit file cannot be read.
+  private func computeFingerprint(of release: InstalledRelease) -> String? {
+    let table = UnitTable(release.manifest.units)
+    let generatedUnits = Set(release.manifest.units.filter { !$0.isExisting }.map { $0.name })
+    var lines = release.enablingLinks.map { $0.key + " " + $0.value }.sorted()
     for file in release.manifest.files {
-      let readers: [String] = table.readers(of: file.path)
-      let isSystems: Bool = Self.folders.contains { file.path.hasPrefix($0) }
-      guard
-        isSystems
-          || !file.path.hasPrefix(NodePaths.stateDirectory + "/")
-            && (readers.isEmpty || !readers.allSatisfy(own.contains))
-      else { continue }
+      let readers = table.readers(of: file.path)
+      guard Self.mayAffectSystemd(file.path, readers: readers, generatedUnits: generatedUnits) else {
+        continue
+      }
       lines.append("\(file.body ?? file.digest) \(file.path)")
       guard file.path.hasPrefix(NodePaths.unitDirectory) else { continue }
-      let path: String = NodePaths.stored(file.path, in: release.id)
-      guard let status = ignoringIOErrors({ () throws(InstallerError) in try tree.status(path) }) ?? nil
-      else {
-        return nil
-      }
+      let storedPath = NodePaths.stored(file.path, in: release.id)
+      let status = ignoringIOErrors { () throws(InstallerError) in try tree.status(storedPath) } ?? nil
+      guard let status else { return nil }
       lines.append("\(status.modified)")
     }
     return SHA256.digest(of: Array(lines.joined(separator: "\n").utf8)).description
+  }
+
+  /// Returns whether systemd or one of its generators may read a file. `readers` are the units that read it.
+  ///
+  /// A package can bring a generator for its files, so only those of the installer and of generated units are ruled out.
+  private static func mayAffectSystemd(_ path: String, readers: [String], generatedUnits: Set<String>) -> Bool
+  {
+    if systemdPathPrefixes.contains(where: { path.hasPrefix($0) }) { return true }
+    if path.hasPrefix(NodePaths.stateDirectory + "/") { return false }
+    return readers.isEmpty || !readers.allSatisfy(generatedUnits.contains)
   }
 }

@@ -22,10 +22,8 @@ struct UnitHolds {
     let unrestored = try RestoreRecord(tree).unfinishedRestores(for: release).map { $0.name }
     let isRestoring = !unrestored.isEmpty
     if isRestoring, onlyUnits.isEmpty { throw DataRequirements.missingDataError(for: unrestored) }
-    let exempt =
-      unitsNeeded(by: onlyUnits, in: release).names + [
-        BundleManifest.Unit.firewall, BundleManifest.HostChanges.sshUnit,
-      ]
+    let essential = [BundleManifest.Unit.firewall, BundleManifest.HostChanges.sshUnit]
+    let exempt = unitsNeeded(by: onlyUnits, in: release).names + essential
     let sockets = release.units.filter { $0.role == .socket }.names
     let held = release.units.filter { unit in
       if exempt.contains(unit.name) { return false }

@@ -46,6 +46,8 @@ struct UnitStatus {
     lastActivation = number("ActiveEnterTimestampMonotonic")
   }
 
+  var isActive: Bool { state == "active" || state == "reloading" }
+
   var isCrashLooping: Bool { restartCount >= Self.crashLoopRestarts }
 
   /// The number of times that its process has ended since the unit was started.

@@ -1,315 +1,275 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Waits until units of a release live. It is made before they are started, to tell their next start from their last one.
+/// Waits until units of a release are live. Create it before they start, so that it can tell that start from the last one.
 struct UnitWatch {
-  /// How long a unit may take to become active, and to live, unless it asks for more; in seconds.
-  static let defaultTimeoutSeconds = 120
-  /// The same for a unit of `--fail-fast` that answers 500.
-  private static let patienceWithErrors: Int = 10
-
-  /// Milliseconds until a service that is not ready is asked again: most are quick, and a slow one is asked less often.
-  static func pollMilliseconds(afterWaiting waited: Int) -> Int { min(1000, max(100, waited / 10)) }
-
-  private final class Watched {
-    let unit: ReleaseUnit
-    let probes: [BundleManifest.Probe]
-    /// It may crash until other nodes are there.
-    let needsOthers: Bool
-    let before: UnitStatus
-    /// What `invocation(of:)` said then; `nil` for a unit that is not about to start.
-    var invocation: String?
-    var phase = Phase.queued
-    /// When it was first seen to live, and to do so ever since.
-    var since: Int?
-    /// How it was last seen down. While it starts again, systemd no longer tells that.
-    var crash: UnitStatus?
-    /// See `Conduct.attempts`.
-    var attempts: Int?
-    /// The last that was said of it.
-    var told = ""
-
-    init(
-      _ unit: ReleaseUnit, probes: [BundleManifest.Probe], needsOthers: Bool, before: UnitStatus
-    ) {
-      (self.unit, self.probes, self.needsOthers, self.before) = (unit, probes, needsOthers, before)
-    }
-  }
-
-  private enum Phase: Equatable {
-    /// The process of the other release has not ended.
-    case stopping
-    /// It waits for its turn.
-    case queued
-    /// systemd did not try to start it, as something that it requires has failed.
-    case blocked
-    case starting
-    /// It has ended like this, and systemd will start it again.
-    case crashed(String)
-    /// It runs, and this is what its probe says.
-    case unready(String)
-    /// It has to stay so for a moment.
-    case up
-    case done
-  }
+  /// The time that a unit may take to become live, unless it asks for more.
+  static let defaultTimeoutSeconds: Int = 120
+  /// The time for which a unit of `--fail-fast` may answer with status 500.
+  private static let failFastSeconds: Int = 10
+  /// The time for which a unit that counts as live while it is starting must not crash.
+  private static let startingSteadySeconds: Int = 5
 
   private let activation: Activation
   private let release: InstalledRelease
   private let probes: ReleaseProbes
-  /// Nothing waits for nodes that are down: a service that is starting counts as one that lives.
-  private let isAlone: Bool
-  /// The operator's limit. It is for the release on trial, and not for the way back.
-  private let timeout: Int?
-  /// The same for the time for which services stay ready.
-  private let steady: Int?
-  private let units: [Watched]
-  private var calls: any InstallerCalls { activation.context.tree.calls }
-  private var manager: ServiceManager { activation.context.serviceManager }
+  /// The value of `--timeout`, which does not apply to a rollback.
+  private let requestedTimeoutSeconds: Int?
+  /// The value of `--steady`, which does not apply to a rollback.
+  private let requestedSteadySeconds: Int?
+  private let units: [WatchedUnit]
 
-  /// - Parameter previousUnits: The units of the release to go back to. A new one may have to wait for what starts with it.
+  private var context: InstallerContext { activation.context }
+  private var calls: any InstallerCalls { context.tree.calls }
+  private var manager: ServiceManager { context.serviceManager }
+
+  /// Records the present status of the units. `previousUnits` are those of the release that a rollback would restore.
   init(
-    activation: Activation, release: InstalledRelease, units: [ReleaseUnit], reloading: [ReleaseUnit],
+    activation: Activation, release: InstalledRelease, starting: [ReleaseUnit], reloading: [ReleaseUnit],
     previousUnits: [String], isRollback: Bool
   ) {
+    let manager = activation.context.serviceManager
+    let changing = starting + reloading
     self.activation = activation
     self.release = release
-    self.probes = ReleaseProbes(tree: activation.context.tree, manifest: release.manifest)
-    let forms = release.manifest.formsQuorum
-    isAlone = isRollback || forms
-    timeout = isRollback ? nil : activation.options.timeout
-    steady = isRollback ? nil : activation.options.steadySeconds
-    activation.context.serviceManager.prefetchStatus(of: (units + reloading).names)
-    self.units = (units + reloading).map { unit in
-      // What tells that it lives; never a quorum.
-      var probes = [unit.definition.live].compactMap { $0 }
-      if let ready = unit.definition.ready, ready.quorum == nil { probes.append(ready) }
-      probes = isRollback ? [] : probes.filter { $0.quorum == nil || !forms }
-      let clusterUnits = release.manifest.quorums.map { $0.unit }
-      let usesCluster =
-        unit.role == .step || unit.definition.ready?.quorum != nil || !unit.conduct.requires.isEmpty
-        || clusterUnits.contains { UnitText.runs(unit.definition, as: $0) || unit.conduct.after.contains($0) }
-      return Watched(
-        unit, probes: probes,
-        needsOthers: forms && unit.definition.live == nil
-          && (usesCluster || !previousUnits.contains(unit.name)),
-        before: activation.context.serviceManager.status(of: unit.name))
+    probes = ReleaseProbes(tree: activation.context.tree, manifest: release.manifest)
+    requestedTimeoutSeconds = isRollback ? nil : activation.options.timeout
+    requestedSteadySeconds = isRollback ? nil : activation.options.steadySeconds
+    manager.prefetchStatus(of: changing.names)
+    units = changing.map { unit in
+      WatchedUnit(
+        unit, of: release, initialStatus: manager.status(of: unit.name),
+        isNew: !previousUnits.contains(unit.name), isRollback: isRollback)
     }
-    for watched in self.units.prefix(units.count) {
-      watched.invocation = invocation(of: watched.unit.name)
-      if previousUnits.contains(watched.unit.name) { watched.attempts = watched.unit.conduct.attempts }
+    for watched in units.prefix(starting.count) {
+      watched.initialInvocationID = readInvocationID(of: watched.unit.name)
+      if previousUnits.contains(watched.unit.name) { watched.exitLimit = watched.unit.conduct.attempts }
     }
   }
 
-  func wait() throws(InstallerError) {
+  // MARK: Waiting
+
+  /// Returns the pause before an unready service is asked again. Most are quick, and a slow one is asked less often.
+  static func pollMilliseconds(afterWaiting elapsedMilliseconds: Int) -> Int {
+    min(1000, max(100, elapsedMilliseconds / 10))
+  }
+
+  /// Polls until every unit has stayed live or has finished its work, and throws if one fails or takes too long.
+  func waitUntilLive() throws(InstallerError) {
     let services = units.map { $0.unit }.filter { $0.role != .step }
-    let patience = timeout ?? services.reduce(Self.defaultTimeoutSeconds) { max($0, $1.conduct.startSeconds) }
-    let began = calls.milliseconds()
-    var deadline = began + patience * 1000
-    var waiting = units
-    var brokenSince: Int?
+    let timeoutSeconds =
+      requestedTimeoutSeconds
+      ?? services.reduce(Self.defaultTimeoutSeconds) { max($0, $1.conduct.startSeconds) }
+    let startTime = calls.milliseconds()
+    let stopDeadline = startTime + services.stopSeconds * 1000
+    var deadline = startTime + timeoutSeconds * 1000
+    var pending = units
+    var serverErrorsSince: Int?
     while true {
-      awaitStart(of: waiting)
-      manager.refreshStatus(of: waiting.map { $0.unit.name })
-      for unit in waiting { unit.phase = try look(at: unit) }
-      let count = waiting.count
-      waiting.removeAll { $0.phase == .done }
-      guard let first = waiting.first else { return }
+      try updatePhases(of: pending)
+      let hasAnyFinished = pending.contains { $0.phase == .done }
+      pending.removeAll { $0.phase == .done }
+      if pending.isEmpty { return }
+
+      // The timeout begins when the old processes have gone. Without `--timeout`, a unit that is ordered after another
+      // one gets a timeout of its own.
       let now = calls.milliseconds()
-      // The time to start begins when the old processes have gone. Without a limit for all, a unit that is ordered after
-      // another one has its own.
-      let isStopping = waiting.contains { $0.phase == .stopping } && now < began + services.stopSeconds * 1000
-      if isStopping || waiting.count < count && timeout == nil { deadline = now + patience * 1000 }
-      // Whoever is up when time is up may show that it stays so.
-      var late = waiting.filter { $0.phase != .up }
-      // A step waits for services, so it is only the cause where none of them is late.
-      let causes = late.filter { $0.unit.role != .step && $0.phase != .queued && $0.phase != .blocked }
-      if !causes.isEmpty { late = causes }
-      if waiting.allSatisfy({ $0.phase == .blocked }), !mayBeRequested(waiting) {
-        throw failure(first, after: patience)
+      let isStopping = now < stopDeadline && pending.contains { $0.phase == .stopping }
+      if isStopping || (hasAnyFinished && requestedTimeoutSeconds == nil) {
+        deadline = now + timeoutSeconds * 1000
       }
+
+      if arePermanentlyBlocked(pending) {
+        throw diagnoseFailure(of: pending[0], afterSeconds: timeoutSeconds)
+      }
+      let late = Self.lateUnits(among: pending)
       if now >= deadline, !late.isEmpty {
-        throw failure(late.first { $0.phase != .queued && $0.phase != .blocked } ?? late[0], after: patience)
+        let cause = late.first { !$0.isWaitingForOtherUnit } ?? late[0]
+        throw diagnoseFailure(of: cause, afterSeconds: timeoutSeconds)
       }
-      // While another unit is starting, that may be what they lack.
-      brokenSince = !late.isEmpty && late.allSatisfy({ isBroken($0) }) ? brokenSince ?? now : nil
-      if let brokenSince, now - brokenSince >= Self.patienceWithErrors * 1000 {
-        throw failure(late[0], after: Self.patienceWithErrors)
-      }
-      if now - began >= 1000 { for unit in late { tell(unit) } }
-      // A process that dies at once was active for a moment: it is asked again a second later.
-      calls.pause(milliseconds: late.isEmpty ? 1000 : Self.pollMilliseconds(afterWaiting: now - began))
-      awaitProbes(of: waiting, since: began, until: min(deadline, now + 1000))
+      try enforceFailFast(on: late, failingSince: &serverErrorsSince, now: now)
+      if now - startTime >= 1000 { logChangedWaitingReasons(of: late) }
+
+      // A process that dies at once is active for a moment, so a live unit is asked again a second later.
+      calls.pause(milliseconds: late.isEmpty ? 1000 : Self.pollMilliseconds(afterWaiting: now - startTime))
+      waitWhileProbesFail(of: pending, startTime: startTime, deadline: min(deadline, now + 1000))
     }
   }
 
-  /// Whether systemd is still trying a unit of the release. Its next attempt asks for its dependants again.
-  private func mayBeRequested(_ blocked: [Watched]) -> Bool {
-    let names: [String] = release.units.names
-    manager.refreshStatus(of: names)
-    return names.contains { manager.state(of: $0) == "activating" }
-      || blocked.contains { manager.state(of: $0.unit.name) != "inactive" }
+  /// Returns the units that are to blame for the wait. A live unit is not: it may prove steady after the deadline.
+  ///
+  /// Steps and queued or blocked units wait for services, so they are only to blame if no service is.
+  private static func lateUnits(among pending: [WatchedUnit]) -> [WatchedUnit] {
+    let late = pending.filter { $0.phase != .live }
+    let lateServices = late.filter { $0.unit.role != .step && !$0.isWaitingForOtherUnit }
+    return lateServices.isEmpty ? late : lateServices
   }
 
-  /// Changes with each start of a unit, and takes no process. It is not a documented interface, so it only says when to ask.
-  private func invocation(of name: String) -> String? {
-    let tree: NodeTree = activation.context.tree
-    return ignoringIOErrors { () throws(InstallerError) -> String? in
-      guard activation.context.isRunningSystem, try tree.find("run/systemd/units") != nil else { return nil }
-      return try tree.link("run/systemd/units/invocation:" + name) ?? ""
+  /// Waits for up to a second until one of the units begins to start, unless one has already.
+  private func waitForFirstStart(among pending: [WatchedUnit]) {
+    let deadline = calls.milliseconds() + 1000
+    let areAllAboutToStart = pending.allSatisfy { watched in
+      watched.initialInvocationID != nil && (watched.phase == .queued || watched.phase == .stopping)
+    }
+    guard areAllAboutToStart else { return }
+    var hasAnyStarted = false
+    while !hasAnyStarted, calls.milliseconds() < deadline {
+      hasAnyStarted = pending.contains { watched in
+        let invocationID = readInvocationID(of: watched.unit.name)
+        return invocationID != watched.initialInvocationID && invocationID != ""
+      }
+      // Most units are active a moment after they begin to start.
+      calls.pause(milliseconds: hasAnyStarted ? 60 : 10)
+    }
+  }
+
+  /// Returns the ID that changes with each start of a unit: empty if the unit has none, and `nil` if it cannot be read.
+  ///
+  /// Reading it takes no process. The interface is undocumented, so it only decides when to ask systemd.
+  private func readInvocationID(of name: String) -> String? {
+    ignoringIOErrors { () throws(InstallerError) -> String? in
+      guard context.isRunningSystem, try context.tree.find("run/systemd/units") != nil else { return nil }
+      return try context.tree.link("run/systemd/units/invocation:" + name) ?? ""
     } ?? nil
   }
 
-  /// Waits up to a second while none of the units has begun to start.
-  private func awaitStart(of waiting: [Watched]) {
-    let end: Int = calls.milliseconds() + 1000
-    guard waiting.allSatisfy({ $0.invocation != nil && ($0.phase == .queued || $0.phase == .stopping) })
-    else { return }
-    var hasBegun: Bool = false
-    while !hasBegun, calls.milliseconds() < end {
-      hasBegun = waiting.contains { ![$0.invocation, ""].contains(invocation(of: $0.unit.name)) }
-      // Most are active a moment later.
-      calls.pause(milliseconds: hasBegun ? 60 : 10)
-    }
-  }
-
-  /// Asking systemd takes a process, and most probes take none. While all that is left runs and does not answer, only they
-  /// are repeated.
-  private func awaitProbes(of waiting: [Watched], since began: Int, until end: Int) {
-    let areSilent = { () -> Bool in
-      waiting.allSatisfy { watched in
-        guard case .unready = watched.phase, !watched.probes.contains(where: { $0.startsProcess }) else {
-          return false
-        }
-        return refusal(of: watched) != nil
+  /// Repeats only the probes while all units are running but unready. Asking systemd takes a process, and most probes do not.
+  private func waitWhileProbesFail(of pending: [WatchedUnit], startTime: Int, deadline: Int) {
+    while calls.milliseconds() < deadline {
+      for watched in pending {
+        guard case .unready = watched.phase, !watched.hasCommandProbe, findProbeFailure(of: watched) != nil
+        else { return }
       }
-    }
-    while calls.milliseconds() < end, areSilent() {
-      calls.pause(milliseconds: Self.pollMilliseconds(afterWaiting: calls.milliseconds() - began))
+      calls.pause(milliseconds: Self.pollMilliseconds(afterWaiting: calls.milliseconds() - startTime))
     }
   }
 
-  private func look(at watched: Watched) throws(InstallerError) -> Phase {
+  /// Logs why each unit is waited for, unless the reason is the one that was logged last.
+  private func logChangedWaitingReasons(of late: [WatchedUnit]) {
+    for watched in late {
+      guard let reason = watched.waitingReason, reason != watched.lastLoggedReason else { continue }
+      watched.lastLoggedReason = reason
+      context.console.logWaiting(for: watched.unit.name, reason: reason)
+    }
+  }
+
+  // MARK: Phases
+
+  /// Gives the units a moment to start, asks systemd about them, and sets their phases. Throws if one has failed.
+  private func updatePhases(of pending: [WatchedUnit]) throws(InstallerError) {
+    waitForFirstStart(among: pending)
+    manager.refreshStatus(of: pending.unitNames)
+    for watched in pending { try updatePhase(of: watched) }
+  }
+
+  /// Sets a unit's phase from its status and its probes, and throws if it has failed.
+  private func updatePhase(of watched: WatchedUnit) throws(InstallerError) {
     let name = watched.unit.name
-    let history = manager.status(of: name)
-    let state = history.state
-    // Both are unknown where systemd has not answered.
-    let isUntried =
-      history.lastStartAttempt != nil && history.lastStartAttempt == watched.before.lastStartAttempt
-    let hasNotStarted =
-      history.lastActivation != nil && history.lastActivation == watched.before.lastActivation
-    let isActive = state == "active" || state == "reloading"
-    var phase = Phase.up
-    if history.hasJob, isUntried {
-      phase = state == "deactivating" ? .stopping : isAlone ? .up : .queued
-    } else if state == "failed" {
-      throw manager.findWorstCrash(among: units.map { $0.unit.name })
+    let status = manager.status(of: name)
+    guard let phase = try watched.evaluate(status) else {
+      throw manager.findWorstCrash(among: units.unitNames)
         ?? InstallerError(.rolledBack, "\(name) failed", unit: name)
-    } else if state == "inactive", !history.hasJob {
-      // It has done its work, or a condition has skipped it.
-      if watched.probes.isEmpty, !isUntried || isAlone { return .done }
-      phase = isUntried ? .blocked : .starting
-    } else if !isActive {
-      // With a short delay between its starts, it may never be seen down.
-      if history.isDown || watched.crash == nil && history.restartCount >= 10 { watched.crash = history }
-      let isLoop: Bool = watched.attempts.map { history.exitCount >= $0 } ?? history.isCrashLooping
-      if isLoop, !watched.needsOthers, let crash = watched.crash {
-        throw crash.crashError(restartCount: history.restartCount)
-      }
-      if history.isDown, hasNotStarted, !isAlone, watched.unit.role == .daemon {
-        throw history.crashError(restartCount: history.restartCount)
-      }
-      if !isAlone || state != "activating" || history.isDown { phase = .starting }
-      if history.isDown { phase = .crashed(history.exitDescription) }
     }
-    if phase == .up, let answer = refusal(of: watched) { phase = isActive ? .unready(answer) : .starting }
-    guard phase == .up else {
-      watched.since = nil
-      return phase
+    watched.phase = phase
+    if phase == .live, let reason = findProbeFailure(of: watched) {
+      watched.phase = status.isActive ? .unready(reason: reason) : .starting
     }
-    let now = calls.milliseconds()
-    let since = watched.since ?? now
-    watched.since = since
-    // Less than a second will do where the new process has answered, or has done its work.
-    let hasShown =
-      history.lastStartAttempt != nil && !history.hasJob
-      && (!watched.probes.isEmpty || watched.unit.role != .daemon)
-    let seconds = isActive ? max(steady ?? 1, hasShown ? 0 : 1) : 5
-    guard now - since >= seconds * 1000 else { return .up }
-    if !isActive {
-      activation.context.console.log(.info, "\(name) is starting; it may be waiting for other nodes")
+    if watched.phase == .live {
+      markDoneIfSteady(watched, status: status)
+    } else {
+      watched.liveSince = nil
     }
-    return .done
   }
 
-  private func refusal(of watched: Watched) -> String? {
-    for probe in watched.probes { if let answer = probes.failureReason(of: probe) { return answer } }
+  /// Records since when a unit is live, and marks it as done once that is long enough.
+  private func markDoneIfSteady(_ watched: WatchedUnit, status: UnitStatus) {
+    let now = calls.milliseconds()
+    let liveSince = watched.liveSince ?? now
+    watched.liveSince = liveSince
+    guard now - liveSince >= steadySeconds(for: watched, status: status) * 1000 else { return }
+    if !status.isActive {
+      context.console.log(.info, "\(watched.unit.name) is starting; it may be waiting for other nodes")
+    }
+    watched.phase = .done
+  }
+
+  /// Returns how long a unit has to stay live.
+  private func steadySeconds(for watched: WatchedUnit, status: UnitStatus) -> Int {
+    guard status.isActive else { return Self.startingSteadySeconds }
+    // Less than a second is enough only if the new process has answered a probe or has done its work.
+    let hasStarted = status.lastStartAttempt != nil && !status.hasJob
+    let isProven = hasStarted && (!watched.probes.isEmpty || watched.unit.role != .daemon)
+    return max(requestedSteadySeconds ?? 1, isProven ? 0 : 1)
+  }
+
+  /// Runs a unit's probes until one fails, and returns its reason, or `nil` if all pass.
+  private func findProbeFailure(of watched: WatchedUnit) -> String? {
+    for probe in watched.probes {
+      if let reason = probes.failureReason(of: probe) { return reason }
+    }
     return nil
   }
 
-  private func isBroken(_ watched: Watched) -> Bool {
+  // MARK: Failures
+
+  /// Returns whether all the units are blocked, and systemd is no longer trying to start any unit of the release.
+  ///
+  /// Each attempt to start a unit asks for its dependants again.
+  private func arePermanentlyBlocked(_ pending: [WatchedUnit]) -> Bool {
+    guard pending.allSatisfy({ $0.phase == .blocked }) else { return false }
+    let names = release.units.names
+    manager.refreshStatus(of: names)
+    if names.contains(where: { manager.state(of: $0) == "activating" }) { return false }
+    return pending.allSatisfy { manager.state(of: $0.unit.name) == "inactive" }
+  }
+
+  /// Tracks since when all late units are units of `--fail-fast` that answer with status 500, and throws if that is too long.
+  ///
+  /// The time does not count while another unit is starting, because that may be what they lack.
+  private func enforceFailFast(on late: [WatchedUnit], failingSince: inout Int?, now: Int)
+    throws(InstallerError)
+  {
+    guard !late.isEmpty, late.allSatisfy({ meetsFailFastCondition($0) }) else {
+      failingSince = nil
+      return
+    }
+    let firstFailureTime = failingSince ?? now
+    failingSince = firstFailureTime
+    if now - firstFailureTime >= Self.failFastSeconds * 1000 {
+      throw diagnoseFailure(of: late[0], afterSeconds: Self.failFastSeconds)
+    }
+  }
+
+  /// Returns whether a unit is named by `--fail-fast`, is unready, and answers a probe with status 500.
+  private func meetsFailFastCondition(_ watched: WatchedUnit) -> Bool {
     guard case .unready = watched.phase, activation.options.failFastUnits.contains(watched.unit.name) else {
       return false
     }
     return watched.probes.compactMap { $0.broken }.contains { probes.failureReason(of: $0) == nil }
   }
 
-  /// Says what a unit is waited for, whenever that changes.
-  private func tell(_ watched: Watched) {
-    let reason: String
-    switch watched.phase {
-    case .stopping: reason = "it is stopping"
-    case .starting: reason = watched.unit.role == .daemon ? "it is starting" : "it has not finished"
-    case .crashed(let end): reason = "it " + end
-    case .unready(let answer): reason = answer
-    case .queued, .blocked, .up, .done: return
-    }
-    guard reason != watched.told else { return }
-    watched.told = reason
-    activation.context.console.logWaiting(for: watched.unit.name, reason: reason)
-  }
-
-  /// Says so if a unit listens on none of its ports. Afterwards it is gone, and nobody can look.
-  private func otherPorts(of unit: String) -> String {
-    let wanted: [Int] = release.manifest.ports.filter { $0.unit == unit && $0.transport == "tcp" }.map {
-      $0.number
-    }
-    guard activation.context.isRunningSystem, !wanted.isEmpty,
-      let sockets = ignoringIOErrors({ () throws(InstallerError) in
-        try ListeningSockets.find(in: activation.context.tree) { transport, _ in transport == "tcp" }
-      })
-    else { return "" }
-    let bound: [ListeningSockets.Socket] = sockets.filter { wanted.contains($0.port) }
-    guard bound.isEmpty else {
-      let isUnsaid: Bool = release.manifest.ports.allSatisfy { $0.unit != unit || $0.address == nil }
-      return isUnsaid && bound.allSatisfy { !$0.isLoopback && !$0.isWildcard }
-        ? "; it does not listen on the loopback address, so set the `network` of its port" : ""
-    }
-    let text = { (ports: [Int]) -> String in Set(ports.map { "\($0)" }).sorted().joined(separator: ", ") }
-    let own: [Int] = sockets.filter { $0.owner == unit }.map { $0.port }
-    return own.isEmpty
-      ? "; nothing listens on port \(text(wanted))"
-      : "; it listens on port \(text(own)), not on \(text(wanted))"
-  }
-
-  private func failure(_ watched: Watched, after seconds: Int) -> InstallerError {
-    let name = watched.unit.name
-    if let crash = manager.findWorstCrash(among: units.filter { $0.phase != .done }.map { $0.unit.name }) {
+  /// Returns the error for a unit that has not become live. A crash of any pending unit takes precedence.
+  private func diagnoseFailure(of watched: WatchedUnit, afterSeconds seconds: Int) -> InstallerError {
+    if let crash = manager.findWorstCrash(among: units.filter { $0.phase != .done }.unitNames) {
       return crash
     }
-    let message =
-      switch watched.phase {
-      case .stopping: "took longer than \(watched.unit.conduct.stopSeconds) s to stop"
-      case .blocked:
+    let unit = watched.unit
+    var problem: String
+    switch watched.phase {
+    case .stopping:
+      problem = "took longer than \(unit.conduct.stopSeconds) s to stop"
+    case .blocked:
+      problem =
         "was not started, as a unit that it requires failed; run `systemctl --state=failed,activating` to see which"
-      case .unready(let answer): "runs, but is not ready after \(seconds) s: \(answer)" + otherPorts(of: name)
-      default:
-        watched.unit.role == .daemon
-          ? "is not running after \(seconds) s" : "has not finished after \(seconds) s"
+    case .unready(let reason):
+      problem = "runs, but is not ready after \(seconds) s: \(reason)"
+      if let hint = PortDiagnosis(context: context, release: release).findHint(forUnit: unit.name) {
+        problem += "; " + hint
       }
-    return InstallerError(.rolledBack, "\(name) \(message)", unit: name)
+    default:
+      problem =
+        unit.role == .daemon ? "is not running after \(seconds) s" : "has not finished after \(seconds) s"
+    }
+    return InstallerError(.rolledBack, "\(unit.name) \(problem)", unit: unit.name)
   }
-}
-
-extension BundleManifest.Probe {
-  fileprivate var startsProcess: Bool { if case .command = kind { true } else { false } }
 }

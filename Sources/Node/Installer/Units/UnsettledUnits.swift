@@ -18,6 +18,7 @@ struct UnsettledUnits {
 
   private var tree: NodeTree { context.tree }
 
+  /// The words of each valid line: a unit's name, followed by `reload` if that is enough.
   private var entries: [[String]] {
     tree.readWords(in: NodePaths.unsettledUnits).filter { UnitText.isName($0.first ?? "") }
   }
