@@ -91,6 +91,7 @@ struct ExclusiveAccess {
     }
   }
 
+  /// Logs a warning if an interrupted run was finished or undone.
   private func logRecovery(_ outcome: RecoveryOutcome) throws(InstallerError) {
     guard outcome == .undone || outcome == .finished else { return }
     let action = outcome == .undone ? "undid" : "finished"

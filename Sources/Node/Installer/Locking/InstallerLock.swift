@@ -1,26 +1,34 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// The lock that everything holds that changes a node's releases.
+/// The file lock that a run holds while it changes the node's releases.
 ///
-/// There is no object to hold: the work is a closure, and the lock is an open file that is closed after it. An object that
-/// unlocks when it goes away would be freed after its last use, which an optimised build may place before the work.
+/// The work is a closure, and the locked file is closed after it. An object that unlocks in its `deinit` would be freed after
+/// its last use, which an optimised build may place before the work.
 struct InstallerLock {
+  /// The state of the most recent run that took the lock.
+  enum RunState {
+    case ended, interrupted, running
+    /// The run is in progress or was interrupted, but this user may not open the lock to find out which.
+    case unknown
+  }
+
+  /// The number of attempts to take the lock. One is not enough, as `status` holds it briefly to see whether it is free.
+  private static let attemptLimit: Int = 10
+  private static let retryDelayMilliseconds: Int = 100
+
   let tree: NodeTree
   /// The file that is locked.
-  var path = NodePaths.lock
+  var path: String = NodePaths.lock
 
-  /// How long another installer is waited for: `status` holds the lock for a moment to see whether it is free.
-  private static let (attempts, pause) = (10, 100)
-
-  /// Does the work while no other installer changes the node; refuses if one does.
+  /// Runs the work while holding the lock. Throws if another installer still holds it after a short wait.
   func withLock<Value>(_ work: () throws(InstallerError) -> Value) throws(InstallerError) -> Value {
     let file = tree.calls.openAppending(tree.root, path)
     guard file >= 0 else { throw InstallerError(failedTo: "open", path: path, errno: NodeErrno(-file)) }
     defer { _ = tree.calls.close(file) }
     var result = tree.calls.tryLock(file)
-    for _ in 1..<Self.attempts where result == -NodeErrno.wouldBlock.number {
-      tree.calls.pause(milliseconds: Self.pause)
+    for _ in 1..<Self.attemptLimit where result == -NodeErrno.wouldBlock.number {
+      tree.calls.pause(milliseconds: Self.retryDelayMilliseconds)
       result = tree.calls.tryLock(file)
     }
     guard result != -NodeErrno.wouldBlock.number else {
@@ -30,24 +38,24 @@ struct InstallerLock {
     return try work()
   }
 
-  /// What the last run is doing.
-  enum RunState {
-    case ended, interrupted, running
-    /// This user may not see the lock.
-    case unknown
-  }
-
-  /// Looks while it holds the lock for a moment: what a run has left behind counts only if no run is under way.
+  /// Returns whether the most recent run has ended, was interrupted, or is still running.
+  ///
+  /// It holds the lock briefly, because a run's records show an interruption only if no run is in progress.
   func readRunState() throws(InstallerError) -> RunState {
     let file = tree.calls.openFile(tree.root, NodePaths.lock)
     if file == -NodeErrno.missing.number { return .ended }
     let result = file < 0 ? file : tree.calls.tryLock(file)
     defer { if file >= 0 { _ = tree.calls.close(file) } }
     if result == -NodeErrno.wouldBlock.number { return .running }
-    let (log, units) = (try tree.status(NodePaths.transactionLog), try tree.status(NodePaths.unsettledUnits))
-    // The transaction of a release that waits for its confirmation is open, and not cut off.
-    let waiting = log == nil ? nil : try Confirmation.loadPending(in: tree)
-    if units == nil, log == nil || waiting != nil { return .ended }
+    guard try hasUnfinishedWork() else { return .ended }
     return result < 0 ? .unknown : .interrupted
+  }
+
+  /// Returns whether a run has left unsettled units, or an open transaction that is not just awaiting its confirmation.
+  private func hasUnfinishedWork() throws(InstallerError) -> Bool {
+    let hasOpenTransaction = try tree.status(NodePaths.transactionLog) != nil
+    let hasUnsettledUnits = try tree.status(NodePaths.unsettledUnits) != nil
+    if hasOpenTransaction, try Confirmation.loadPending(in: tree) == nil { return true }
+    return hasUnsettledUnits
   }
 }

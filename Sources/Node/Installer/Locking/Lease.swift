@@ -2,67 +2,91 @@ internal import Bundles
 internal import Encodings
 internal import InstallerCalls
 
-/// Which rollout a node belongs to for a while, so that two operators, or one and a CI job, do not change it in turns. It ends
-/// by itself, and with the machine's next start.
+/// A rollout's temporary claim on the node, so that two operators, or one and a CI job, do not change it in turns.
+///
+/// It ends when it expires or the machine reboots.
 struct Lease {
+  private static let rolloutIDLengthLimit: Int = 200
+  private static let recordSizeLimit: Int = 512
+
   let rolloutID: String
-  /// Seconds since 1970, for people.
-  let since: Int
-  /// By the clock of this boot, in milliseconds.
-  let end: Int
+  /// The time at which the lease was first taken, in seconds since 1970. It is only displayed.
+  private let startTime: Int
+  /// The time at which the lease expires, in milliseconds of the monotonic clock.
+  private let deadline: Int
 
-  private init(run: String, since: Int, end: Int) {
-    (self.rolloutID, self.since, self.end) = (run, since, end)
-  }
-
-  private init?(_ bytes: [UInt8]) {
-    let words = bytes.split { $0 == 32 || $0 == 10 }.map { String(decoding: $0, as: UTF8.self) }
-    guard words.count == 3, let since = Int(words[1]), let end = Int(words[2]),
-      Self.isValidRolloutID(words[0])
-    else {
-      return nil
-    }
-    self.init(run: words[0], since: since, end: end)
-  }
-
-  /// Whether a text can name a rollout.
+  /// Returns whether a text can name a rollout: it must have 1 to 200 visible ASCII characters.
   static func isValidRolloutID(_ text: String) -> Bool {
-    (1...200).contains(text.utf8.count) && text.utf8.allSatisfy { (33...126).contains($0) }
+    (1...rolloutIDLengthLimit).contains(text.utf8.count)
+      && text.utf8.allSatisfy { ASCII.isPrintable($0) && $0 != ASCII.space }
   }
 
-  /// Who holds the node now.
+  /// Loads the node's lease. Returns `nil` if there is none, or if it is malformed or has expired.
   static func loadCurrent(in tree: NodeTree) throws(InstallerError) -> Lease? {
     guard try tree.status("run/imagegen")?.kind == .directory,
-      let bytes = try tree.read(NodePaths.lease, limit: 512),
-      let lease = Lease(bytes), lease.end > tree.calls.milliseconds()
+      let record = try tree.read(NodePaths.lease, limit: recordSizeLimit),
+      let lease = parse(record), lease.deadline > tree.calls.milliseconds()
     else { return nil }
     return lease
   }
 
-  /// Takes or renews the lease, or gives it back where `seconds` is `nil`. An installation may run meanwhile: the file has a lock
-  /// of its own.
-  static func update(in tree: NodeTree, rolloutID run: String, seconds: Int?) throws(InstallerError) -> Lease?
-  {
+  /// Takes or renews the lease and returns it, or releases it if `seconds` is `nil`. Throws if another rollout holds it.
+  ///
+  /// An installation may run meanwhile, because the lease's file has its own lock.
+  static func update(in tree: NodeTree, rolloutID: String, seconds: Int?) throws(InstallerError) -> Lease? {
     guard try tree.status("run")?.kind == .directory else {
       throw InstallerError(failedTo: "open", path: "run", errno: .missing)
     }
     try tree.makeDirectories(NodePaths.parent(of: NodePaths.lease))
     return try InstallerLock(tree: tree, path: NodePaths.lease).withLock { () throws(InstallerError) in
-      let holder = try loadCurrent(in: tree)
-      if let holder, holder.rolloutID != run { throw holder.busyError(calls: tree.calls) }
+      let current = try loadCurrent(in: tree)
+      if let current, current.rolloutID != rolloutID { throw current.busyError(calls: tree.calls) }
       guard let seconds else {
-        if holder != nil { try write([], tree) }
+        if current != nil { try overwriteRecord(with: [], in: tree) }
         return nil
       }
-      let now = tree.calls.milliseconds()
-      let lease = Lease(run: run, since: holder?.since ?? tree.calls.seconds(), end: now + seconds * 1000)
-      try write(Array("\(run) \(lease.since) \(lease.end)\n".utf8), tree)
-      return lease
+      let deadline = tree.calls.milliseconds() + seconds * 1000
+      let startTime = current?.startTime ?? tree.calls.seconds()
+      try overwriteRecord(with: Array("\(rolloutID) \(startTime) \(deadline)\n".utf8), in: tree)
+      return Lease(rolloutID: rolloutID, startTime: startTime, deadline: deadline)
     }
   }
 
-  /// In its place: the lock is on this very file.
-  private static func write(_ bytes: [UInt8], _ tree: NodeTree) throws(InstallerError) {
+  /// Returns the error for a run that does not hold the lease.
+  func busyError(calls: any InstallerCalls) -> InstallerError {
+    let startDate = Timestamp(secondsSince1970: startTime).text
+    return InstallerError(
+      .busy,
+      "\(rolloutID) holds this node since \(startDate), for another \(remainingSeconds(calls: calls)) s",
+      help:
+        "wait, use --run \(rolloutID) if that is your run, or end it with `imagegen-install hold --end \(rolloutID)`"
+    )
+  }
+
+  /// Returns the lease's holder, start date and remaining time, for JSON output.
+  func status(calls: any InstallerCalls) -> InstallerStatus.Lease {
+    InstallerStatus.Lease(
+      run: rolloutID, since: Timestamp(secondsSince1970: startTime).text,
+      seconds: remainingSeconds(calls: calls))
+  }
+
+  /// Returns the seconds until the lease expires, rounded up.
+  private func remainingSeconds(calls: any InstallerCalls) -> Int {
+    (max(0, deadline - calls.milliseconds()) + 999) / 1000
+  }
+
+  /// Parses a record of the form `ROLLOUT START DEADLINE`. Returns `nil` if it is malformed.
+  private static func parse(_ record: [UInt8]) -> Lease? {
+    let fields = record.split { $0 == ASCII.space || $0 == ASCII.newline }
+      .map { String(decoding: $0, as: UTF8.self) }
+    guard fields.count == 3, let startTime = Int(fields[1]), let deadline = Int(fields[2]),
+      isValidRolloutID(fields[0])
+    else { return nil }
+    return Lease(rolloutID: fields[0], startTime: startTime, deadline: deadline)
+  }
+
+  /// Overwrites the lease's file in place. It cannot be replaced by renaming, because the lock is on this very file.
+  private static func overwriteRecord(with bytes: [UInt8], in tree: NodeTree) throws(InstallerError) {
     let file = tree.calls.openAppending(tree.root, NodePaths.lease)
     guard file >= 0 else {
       throw InstallerError(failedTo: "open", path: NodePaths.lease, errno: NodeErrno(-file))
@@ -73,24 +97,5 @@ struct Lease {
       throw InstallerError(failedTo: "write", path: NodePaths.lease, errno: NodeErrno(-result))
     }
     try tree.write(bytes, to: file, NodePaths.lease)
-  }
-
-  /// Returns the error for a run that does not hold the lease.
-  func busyError(calls: any InstallerCalls) -> InstallerError {
-    InstallerError(
-      .busy,
-      "\(rolloutID) holds this node since \(Timestamp(secondsSince1970: since).text), for another \(secondsLeft(calls)) s",
-      help:
-        "wait, use --run \(rolloutID) if that is your run, or end it with `imagegen-install hold --end \(rolloutID)`"
-    )
-  }
-
-  private func secondsLeft(_ calls: any InstallerCalls) -> Int {
-    (max(0, end - calls.milliseconds()) + 999) / 1000
-  }
-
-  func status(calls: any InstallerCalls) -> InstallerStatus.Lease {
-    InstallerStatus.Lease(
-      run: rolloutID, since: Timestamp(secondsSince1970: since).text, seconds: secondsLeft(calls))
   }
 }

@@ -15,9 +15,8 @@ struct InstallPlanner {
   func makePlan() throws(InstallerError) -> ReleasePlan {
     let overwrittenEntries = incoming.options.overwrittenEntries
     let editedPaths = try findRepairedEdits()
-    let overwrittenPaths = OverwrittenLines.files(of: bundle.manifest, keepingAnyOf: overwrittenEntries).map {
-      $0.path
-    }
+    let overwrittenFiles = OverwrittenLines.files(of: bundle.manifest, keepingAnyOf: overwrittenEntries)
+    let overwrittenPaths = overwrittenFiles.map { $0.path }
     let effects = SwitchEffects(context: context, old: active)
     var plan = ReleasePlan()
     addFileChanges(rewriting: editedPaths + overwrittenPaths, to: &plan)

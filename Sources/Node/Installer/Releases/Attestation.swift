@@ -2,134 +2,153 @@ internal import Bundles
 internal import Digests
 internal import InstallerCalls
 
-/// Holds what is on the node against the manifest of the active release.
+/// Compares the node's files and links with the manifest of a release.
 struct Attestation {
-  let tree: NodeTree
-  let release: InstalledRelease
-  let digests: FileDigestCache
-
-  static let missing: String = "missing from the release"
-  private static let otherContent: String = "content differs from the signed release"
-
-  /// Something that is not as it was installed.
+  /// A path that is no longer as it was installed.
   struct Difference: Hashable {
     var path: String
     var reason: String
   }
 
-  /// All differences, in order of path.
+  static let missingFileReason: String = "missing from the release"
+  private static let changedContentReason: String = "content differs from the signed release"
+
+  let tree: NodeTree
+  let release: InstalledRelease
+  let digests: FileDigestCache
+
+  /// Returns the paths of the drop-ins on the node that change a manifest's units but are not among its files.
+  static func findForeignDropIns(
+    in tree: NodeTree, for manifest: BundleManifest
+  ) throws(InstallerError) -> [String] {
+    let ownPaths = Set(manifest.files.map { $0.path })
+    var dropIns: [String] = []
+    for unit in manifest.units where !unit.isExisting {
+      let directory = NodePaths.unitDirectory + unit.name + ".d"
+      guard try tree.status(directory)?.kind == .directory else { continue }
+      let paths = try tree.list(directory).map { directory + "/" + $0 }
+      dropIns += paths.filter { !ownPaths.contains($0) && $0.hasSuffix(".conf") }
+    }
+    return dropIns
+  }
+
+  /// Returns all differences between the node and the release, sorted by path.
   func findDifferences() throws(InstallerError) -> [Difference] {
-    var found: [Difference] = []
     let accounts = try Accounts(tree)
     let walk = FolderWalk(tree)
-    for file in release.manifest.files {
-      guard file.tree == nil else {
-        found += try differences(in: file)
-        continue
-      }
-      let stored = NodePaths.stored(file.path, in: release.id)
-      found += try flaws(
-        of: stored, in: tree, digest: file.digest, mode: UInt32(file.mode),
-        owner: accounts.owner(named: file.owner)?.user
-      ).map { Difference(path: stored, reason: $0) }
-    }
-    for secret in release.manifest.secrets where release.secrets.contains(secret.path) {
-      let stored = NodePaths.stored(secret.path, in: release.id)
-      let status = try tree.status(stored)
-      if status?.kind != .file || status.map({ $0.mode != UInt32(secret.mode) }) ?? true {
-        found.append(Difference(path: stored, reason: "a secret is missing or has a different mode"))
-      }
-    }
-    for (path, bytes) in release.generatedFiles where release.readFile(at: path, in: tree) != bytes {
-      found.append(
-        Difference(
-          path: NodePaths.stored(path, in: release.id),
-          reason: "content differs from what the installer wrote")
-      )
-    }
+    var differences = try findFileDifferences(accounts: accounts)
+    differences += try findSecretDifferences()
+    differences += findGeneratedFileDifferences()
     if try !HostsFile(tree: tree).isUpToDate(for: release) {
-      found.append(
+      differences.append(
         Difference(path: HostsFile.path, reason: "the release's names were changed or contradicted"))
     }
-    var areFolders: [String: Bool] = [:]
-    for (path, target) in release.links.sorted(by: { $0.key < $1.key }) {
-      let parent = NodePaths.parent(of: path)
-      if areFolders[parent] == nil { areFolders[parent] = try isFolder(parent) }
-      var isLink = false
-      if areFolders[parent] == true {
-        isLink = try walk.inFolder(of: path) { folder, name throws(InstallerError) in
-          try folder.link(name) == target
-        }
-      }
-      if !isLink {
-        found.append(Difference(path: path, reason: "not the link that the installer created"))
-      }
-    }
-    found += try Self.findForeignDropIns(in: tree, for: release.manifest).map {
+    differences += try findLinkDifferences(using: walk)
+    differences += try Self.findForeignDropIns(in: tree, for: release.manifest).map {
       Difference(path: $0, reason: "drop-in that does not come from a bundle")
     }
-    return found.sorted { ($0.path, $0.reason) < ($1.path, $1.reason) }
+    return differences.sorted { ($0.path, $0.reason) < ($1.path, $1.reason) }
   }
 
-  /// What is wrong with a file.
-  func flaws(
-    of path: String, in folder: NodeTree, digest: SHA256Digest, mode: UInt32, owner: UInt32?
-  ) throws(InstallerError) -> [String] {
-    guard let status = try folder.status(path), status.kind == .file else { return [Self.missing] }
-    var flaws: [String] =
-      try digests.digest(of: path, status: status, in: folder) == digest ? [] : [Self.otherContent]
-    if status.mode != mode || status.owner != owner {
-      flaws.append("mode or owner differs from the signed release")
-    }
-    return flaws
-  }
-
-  /// The paths at which services have read something else than the release says.
+  /// Returns the sorted installed paths at which the node differs from the release.
+  ///
+  /// A difference inside a tree is reported as the tree's path, because units read a tree as a whole.
   func findEditedPaths() throws(InstallerError) -> [String] {
-    let found: [String] = try findDifferences().map { $0.path }
-    guard !found.isEmpty else { return [] }
-    var places: [String: String] = [:]
+    let differingPaths = try findDifferences().map { $0.path }
+    guard !differingPaths.isEmpty else { return [] }
+    var installedPaths: [String: String] = [:]
     for path in release.links.keys + release.manifest.files.map({ $0.path }) {
-      places[NodePaths.stored(path, in: release.id)] = path
+      installedPaths[NodePaths.stored(path, in: release.id)] = path
     }
-    let trees: [BundleManifest.File] = release.manifest.trees
-    let paths: [String] = found.map { path in
-      let place: String = places[path] ?? release.path(ofStored: path) ?? path
-      // Units read a tree as a whole.
-      let isOwn: Bool = release.manifest.files.contains { $0.path == place }
-      return isOwn ? place : trees.first { $0.encloses(place) }?.path ?? place
+    let trees = release.manifest.trees
+    let editedPaths = differingPaths.map { path -> String in
+      let installedPath = installedPaths[path] ?? release.path(ofStored: path) ?? path
+      if release.manifest.files.contains(where: { $0.path == installedPath }) { return installedPath }
+      return trees.first { $0.encloses(installedPath) }?.path ?? installedPath
     }
-    return Set(paths).sorted()
+    return Set(editedPaths).sorted()
   }
 
-  /// The paths of the files that someone has edited through their links, and so within the release.
+  /// Returns the sorted installed paths of the files whose stored content somebody has edited through their links.
   func findEditedFiles() throws(InstallerError) -> [String] {
-    try findDifferences().filter { $0.reason == Self.otherContent }.compactMap {
-      release.path(ofStored: $0.path)
-    }
-    .sorted()
+    let edits = try findDifferences().filter { $0.reason == Self.changedContentReason }
+    return edits.compactMap { release.path(ofStored: $0.path) }.sorted()
   }
 
-  /// Drop-ins that change a release's units and are not the release's.
-  static func findForeignDropIns(in tree: NodeTree, for manifest: BundleManifest) throws(InstallerError)
-    -> [String]
-  {
-    let known = Set(manifest.files.map { $0.path })
-    var found: [String] = []
-    for unit in manifest.units where !unit.isExisting {
-      let folder = NodePaths.unitDirectory + unit.name + ".d"
-      guard try tree.status(folder)?.kind == .directory else { continue }
-      found += try tree.list(folder).map { folder + "/" + $0 }.filter {
-        !known.contains($0) && $0.hasSuffix(".conf")
+  /// Compares a file with its expected digest, mode and owner, and returns a message for each mismatch.
+  func findMismatches(
+    at path: String, in directory: NodeTree, digest: SHA256Digest, mode: UInt32, owner: UInt32?
+  ) throws(InstallerError) -> [String] {
+    guard let status = try directory.status(path), status.kind == .file else {
+      return [Self.missingFileReason]
+    }
+    var reasons: [String] = []
+    if try digests.digest(of: path, status: status, in: directory) != digest {
+      reasons.append(Self.changedContentReason)
+    }
+    if status.mode != mode || status.owner != owner {
+      reasons.append("mode or owner differs from the signed release")
+    }
+    return reasons
+  }
+
+  /// Returns the differences between the manifest and the stored files, including those of its trees.
+  private func findFileDifferences(accounts: Accounts) throws(InstallerError) -> [Difference] {
+    var differences: [Difference] = []
+    for file in release.manifest.files {
+      guard file.tree == nil else {
+        differences += try findDifferences(inTree: file)
+        continue
+      }
+      let storedPath = NodePaths.stored(file.path, in: release.id)
+      let reasons = try findMismatches(
+        at: storedPath, in: tree, digest: file.digest, mode: UInt32(file.mode),
+        owner: accounts.owner(named: file.owner)?.user)
+      differences += reasons.map { Difference(path: storedPath, reason: $0) }
+    }
+    return differences
+  }
+
+  /// Returns a difference for each stored secret that is missing or has the wrong mode.
+  private func findSecretDifferences() throws(InstallerError) -> [Difference] {
+    var differences: [Difference] = []
+    for secret in release.manifest.secrets where release.secrets.contains(secret.path) {
+      let storedPath = NodePaths.stored(secret.path, in: release.id)
+      let status = try tree.status(storedPath)
+      if status?.kind != .file || status?.mode != UInt32(secret.mode) {
+        differences.append(
+          Difference(path: storedPath, reason: "a secret is missing or has a different mode"))
       }
     }
-    return found
+    return differences
   }
 
-  private func isFolder(_ path: String) throws(InstallerError) -> Bool {
-    for folder in NodePaths.ancestors(of: path) + [path] where try tree.status(folder)?.kind != .directory {
-      return false
+  /// Returns a difference for each file that the installer has generated and that has changed or is unreadable.
+  private func findGeneratedFileDifferences() -> [Difference] {
+    var differences: [Difference] = []
+    for (path, bytes) in release.generatedFiles where release.readFile(at: path, in: tree) != bytes {
+      let storedPath = NodePaths.stored(path, in: release.id)
+      differences.append(
+        Difference(path: storedPath, reason: "content differs from what the installer wrote"))
     }
-    return true
+    return differences
+  }
+
+  /// Returns a difference for each of the release's links that is missing or has another target.
+  private func findLinkDifferences(using walk: FolderWalk) throws(InstallerError) -> [Difference] {
+    var differences: [Difference] = []
+    var isDirectory: [String: Bool] = [:]
+    for (path, target) in release.links.sorted(by: { $0.key < $1.key }) {
+      let parent = NodePaths.parent(of: path)
+      if isDirectory[parent] == nil { isDirectory[parent] = try tree.find(parent)?.kind == .directory }
+      if isDirectory[parent] == true {
+        let isIntact = try walk.inFolder(of: path) { directory, name throws(InstallerError) in
+          try directory.link(name) == target
+        }
+        if isIntact { continue }
+      }
+      differences.append(Difference(path: path, reason: "not the link that the installer created"))
+    }
+    return differences
   }
 }

@@ -67,6 +67,6 @@ extension BundleManifest {
     let paths = files.filter { $0.tree == nil }.map { $0.path }
     guard !treeLinks.isEmpty else { return paths }
     let links = Set(treeLinks)
-    return paths.filter { !NodePaths.ancestors(of: $0).contains(where: links.contains) } + treeLinks
+    return paths.filter { !links.containsAncestor(of: $0) } + treeLinks
   }
 }

@@ -62,9 +62,8 @@ final class InstalledRelease {
   /// Describes a release that is yet to be written. `unitFiles` has the content of its units, by path.
   init(
     id: String, manifest: BundleManifest, secrets: [String], unitFiles: [String: [UInt8]],
-    skippedRules: [String],
-    earlierIDs: [String], distributionLinks: [String: String], generatedFiles: [String: [UInt8]],
-    treeLinks: [String]
+    skippedRules: [String], earlierIDs: [String], distributionLinks: [String: String],
+    generatedFiles: [String: [UInt8]], treeLinks: [String]
   ) {
     self.id = id
     self.manifest = manifest

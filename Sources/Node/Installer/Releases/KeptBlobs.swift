@@ -3,25 +3,35 @@ internal import Bundles
 internal import Digests
 internal import InstallerCalls
 
-/// The contents that a node has in its releases, and so need not get again.
+/// Finds file contents that the node already has in its releases, and so does not need to receive again.
 struct KeptBlobs {
   let tree: NodeTree
   let releases: [InstalledRelease]
   let digests: FileDigestCache
-  private var paths: [SHA256Digest: [String]] = [:]
+  /// The stored paths of the files that are not in trees, by the digest that their manifests give.
+  private var storedPaths: [SHA256Digest: [String]] = [:]
 
   init(tree: NodeTree, releases: [InstalledRelease], digests: FileDigestCache) {
-    (self.tree, self.releases, self.digests) = (tree, releases, digests)
+    self.tree = tree
+    self.releases = releases
+    self.digests = digests
     for release in releases {
       for file in release.manifest.files where file.tree == nil {
-        paths[file.digest, default: []].append(NodePaths.stored(file.path, in: release.id))
+        storedPaths[file.digest, default: []].append(NodePaths.stored(file.path, in: release.id))
       }
     }
   }
 
-  /// A file of the node that has this content now. One that was changed or cannot be read does not count.
+  /// Returns the error for a file that neither a partial bundle nor the node has.
+  static func missingFileError(for path: String) -> InstallerError {
+    InstallerError(
+      .digest, "the bundle leaves this file out, and the node has no intact copy", subject: path,
+      help: "use the whole bundle")
+  }
+
+  /// Returns a stored file with the same content, or `nil` if there is none that is intact and readable.
   func findCopy(of file: BundleManifest.File) -> (path: String, status: NodeStatus)? {
-    for path in paths[file.digest] ?? [] {
+    for path in storedPaths[file.digest] ?? [] {
       if let status = digests.findFile(at: path, withDigest: file.digest, size: file.size, in: tree) {
         return (path, status)
       }
@@ -29,32 +39,37 @@ struct KeptBlobs {
     return nil
   }
 
-  /// An intact list of a tree, and where it is.
+  /// Returns the path and content of a tree's file list, or `nil` if no release has an intact copy.
   func findList(withDigest digest: SHA256Digest) -> (path: String, bytes: [UInt8])? {
     for release in releases where !release.manifest.trees.isEmpty {
-      let path: String = NodePaths.list(digest, in: release.id)
-      let bytes: [UInt8]? =
-        ignoringIOErrors { () throws(InstallerError) in try tree.read(path, limit: TreeList.indexLimit) }
-        ?? nil
-      if let bytes, SHA256.digest(of: bytes) == digest { return (path, bytes) }
+      let path = NodePaths.list(digest, in: release.id)
+      if let bytes = tree.readIfPossible(path, limit: TreeList.indexLimit), SHA256.digest(of: bytes) == digest
+      {
+        return (path, bytes)
+      }
     }
     return nil
   }
 
-  /// Gives `body` each file that a manifest or an intact list names with one of these contents.
+  /// Calls `body` for each stored file to which a manifest or an intact list gives one of the digests.
+  ///
+  /// The files themselves are not read, so they may be damaged.
   func forEachFile(
     withDigestIn wanted: Set<SHA256Digest>,
     _ body: (_ path: String, _ digest: SHA256Digest, _ size: Int) -> Void
   ) {
-    for release in wanted.isEmpty ? [] : releases {
+    guard !wanted.isEmpty else { return }
+    for release in releases {
       for file in release.manifest.files {
-        let stored: String = NodePaths.stored(file.path, in: release.id)
-        if file.tree == nil, wanted.contains(file.digest) { body(stored, file.digest, file.size) }
-        guard file.tree != nil else { continue }
+        let storedPath = NodePaths.stored(file.path, in: release.id)
+        guard file.tree != nil else {
+          if wanted.contains(file.digest) { body(storedPath, file.digest, file.size) }
+          continue
+        }
         do throws(InstallerError) {
           try release.trees(in: tree).walk(file) { entry throws(InstallerError) in
             guard case .file(let content) = entry.kind, wanted.contains(content.digest) else { return }
-            body(stored + "/" + entry.path, content.digest, content.size)
+            body(storedPath + "/" + entry.path, content.digest, content.size)
           }
         } catch {
           // The rest of the tree counts as missing, and is sent again.
@@ -64,31 +79,27 @@ struct KeptBlobs {
     }
   }
 
-  /// An intact file for each of these contents that the node has.
+  /// Returns the path of an intact stored file for each digest. Digests without such a file are left out.
   func findCopies(of wanted: Set<SHA256Digest>) -> [SHA256Digest: String] {
-    var found: [SHA256Digest: String] = [:]
+    var copies: [SHA256Digest: String] = [:]
     forEachFile(withDigestIn: wanted) { path, digest, size in
-      if found[digest] == nil, digests.findFile(at: path, withDigest: digest, size: size, in: tree) != nil {
-        found[digest] = path
+      if copies[digest] == nil, digests.findFile(at: path, withDigest: digest, size: size, in: tree) != nil {
+        copies[digest] = path
       }
     }
-    return found
+    return copies
   }
 
-  /// Returns an intact copy of a tree's file. Most are at the same path as in an earlier release.
+  /// Returns the stored path of an intact copy of a tree's file, and throws if there is none.
+  ///
+  /// It tries the given path in each release first, because most files do not move.
   func requireCopy(of content: TreeList.Content, expectedAt path: String) throws(InstallerError) -> String {
-    let unmoved = releases.map { NodePaths.stored(path, in: $0.id) }.first {
-      digests.findFile(at: $0, withDigest: content.digest, size: content.size, in: tree) != nil
+    let unmovedCopy = releases.map { NodePaths.stored(path, in: $0.id) }.first { storedPath in
+      digests.findFile(at: storedPath, withDigest: content.digest, size: content.size, in: tree) != nil
     }
-    guard let copy = unmoved ?? findCopies(of: [content.digest])[content.digest] else {
+    guard let copy = unmovedCopy ?? findCopies(of: [content.digest])[content.digest] else {
       throw Self.missingFileError(for: path)
     }
     return copy
-  }
-
-  static func missingFileError(for path: String) -> InstallerError {
-    InstallerError(
-      .digest, "the bundle leaves this file out, and the node has no intact copy", subject: path,
-      help: "use the whole bundle")
   }
 }

@@ -2,76 +2,91 @@ internal import Bundles
 internal import Digests
 internal import InstallerCalls
 
-/// Lets the profile win once over lines that `keep` leaves to a daemon.
+/// Implements `--overwrite-kept`, which lets the profile replace, once, the lines that `keep` leaves to a daemon.
 ///
-/// A daemon writes its file once more when it stops, so the order waits in /run for the unit's next start. The daemon's lines
-/// wait there too, for the way back.
+/// A daemon writes its file once more when it stops, so the request waits in /run for the unit's next start. The daemon's
+/// lines are saved there too, for a rollback.
 struct OverwrittenLines {
+  /// The suffixes of a rendered file's records. All but the saved content have an entry of `keep` on each line.
+  private enum Record: String {
+    case pendingOverwrite = "due"
+    case finishedOverwrite = "done"
+    case pendingRestore = "back"
+    case savedContent = "saved"
+  }
+
   let tree: NodeTree
 
-  /// Each is a file for a path. Its lines are the entries of `keep`.
-  private enum Order: String { case due, done, back }
-
-  private func place(_ ending: String, of path: String) -> String {
-    "\(NodePaths.overwrittenLines)/\(SHA256.digest(of: Array(path.utf8)).description).\(ending)"
+  /// Returns the files of a manifest whose `keep` has at least one of the entries.
+  static func files(of manifest: BundleManifest, keepingAnyOf entries: [String]) -> [KeptLines] {
+    manifest.host.keptLines.filter { $0.beginnings.contains(where: entries.contains) }
   }
 
-  /// The files of a release that have one of these entries of `keep`.
-  static func files(of manifest: BundleManifest, keepingAnyOf beginnings: [String]) -> [KeptLines] {
-    manifest.host.keptLines.filter { $0.beginnings.contains(where: beginnings.contains) }
-  }
-
-  /// A reload does not make a file again.
+  /// Returns the units that must restart for the files to be rendered again. A reload does not render them.
   static func unitsToRestart(for paths: [String], in manifest: BundleManifest) -> [String] {
-    let table: UnitTable = UnitTable(manifest.units)
+    let table = UnitTable(manifest.units)
     return table.effect(on: paths.flatMap { table.readers(of: FileRecipe.path(of: $0)) }).restarts
   }
 
-  /// Before a switch. Returns the units that have to restart.
-  func scheduleOverwrite(of beginnings: [String], for release: InstalledRelease) throws(InstallerError)
+  /// Saves the affected files, and records that their next rendering overwrites the lines of these `keep` entries.
+  ///
+  /// Call it before a switch. It discards all earlier records, and returns the units that must restart.
+  func scheduleOverwrite(of entries: [String], for release: InstalledRelease) throws(InstallerError)
     -> [String]
   {
     try tree.removeTree(NodePaths.overwrittenLines)
-    let files: [KeptLines] = Self.files(of: release.manifest, keepingAnyOf: beginnings)
+    let files = Self.files(of: release.manifest, keepingAnyOf: entries)
     for file in files where try tree.find(file.path)?.kind == .file {
       try tree.makeDirectories(NodePaths.overwrittenLines)
-      let content: [UInt8] = try tree.read(file.path, limit: FileRecipe.limit) ?? []
-      try tree.replace(place("saved", of: file.path), with: content, mode: 0o600, owner: (0, 0))
+      let content = try tree.read(file.path, limit: FileRecipe.limit) ?? []
+      try tree.replace(recordPath(.savedContent, for: file.path), with: content, mode: 0o600, owner: (0, 0))
       try tree.writeRecord(
-        file.beginnings.filter(beginnings.contains), in: place(Order.due.rawValue, of: file.path))
+        file.beginnings.filter(entries.contains), in: recordPath(.pendingOverwrite, for: file.path))
     }
     return Self.unitsToRestart(for: files.map { $0.path }, in: release.manifest)
   }
 
-  /// Before the services of the former release start again. Returns the units that have to restart.
+  /// Records that the next rendering puts the daemons' saved lines back. Returns the units that must restart.
+  ///
+  /// Call it during a rollback, before the services of the restored release start.
   func scheduleRestore(for release: InstalledRelease) throws(InstallerError) -> [String] {
     var paths: [String] = []
     for path in release.manifest.host.madeFiles {
-      for order in [Order.due, .done] where try tree.status(place(order.rawValue, of: path)) != nil {
-        try tree.rename(place(order.rawValue, of: path), to: place(Order.back.rawValue, of: path))
+      for record in [Record.pendingOverwrite, .finishedOverwrite] {
+        let overwritePath = recordPath(record, for: path)
+        guard try tree.status(overwritePath) != nil else { continue }
+        try tree.rename(overwritePath, to: recordPath(.pendingRestore, for: path))
         paths.append(path)
       }
     }
     return Self.unitsToRestart(for: paths, in: release.manifest)
   }
 
-  /// What the next file at a path is made of, in place of what is there.
-  func apply(
-    to former: [UInt8]?, at path: String
-  ) throws(InstallerError) -> (former: [UInt8]?, overwritten: [String]) {
-    if let former, let beginnings = try tree.readLines(in: place(Order.back.rawValue, of: path)),
-      let saved = try tree.read(place("saved", of: path), limit: FileRecipe.limit)
+  /// Returns the content from which a file's next rendering takes the kept lines, and the `keep` entries to overwrite.
+  ///
+  /// The content is the current one, with the saved lines put back if a restore is pending.
+  func readRenderingInput(
+    for path: String, currentContent: [UInt8]?
+  ) throws(InstallerError) -> (content: [UInt8]?, overwrittenEntries: [String]) {
+    if let currentContent, let entries = try tree.readLines(in: recordPath(.pendingRestore, for: path)),
+      let savedContent = try tree.read(recordPath(.savedContent, for: path), limit: FileRecipe.limit)
     {
-      return (FileRecipe.merged(former, with: saved, keep: beginnings), [])
+      return (FileRecipe.merged(currentContent, with: savedContent, keep: entries), [])
     }
-    return (former, try tree.readLines(in: place(Order.due.rawValue, of: path)) ?? [])
+    return (currentContent, try tree.readLines(in: recordPath(.pendingOverwrite, for: path)) ?? [])
   }
 
-  /// No old process can write the file any more.
-  func finish(_ path: String) throws(InstallerError) {
+  /// Marks a file's pending overwrite or restore as finished. Call it once no old process can write the file.
+  func markFinished(for path: String) throws(InstallerError) {
     guard try tree.status(NodePaths.overwrittenLines) != nil else { return }
-    try tree.remove(place(Order.back.rawValue, of: path))
-    guard try tree.status(place(Order.due.rawValue, of: path)) != nil else { return }
-    try tree.rename(place(Order.due.rawValue, of: path), to: place(Order.done.rawValue, of: path))
+    try tree.remove(recordPath(.pendingRestore, for: path))
+    let pendingPath = recordPath(.pendingOverwrite, for: path)
+    guard try tree.status(pendingPath) != nil else { return }
+    try tree.rename(pendingPath, to: recordPath(.finishedOverwrite, for: path))
+  }
+
+  /// Returns the path in /run of one of a rendered file's records.
+  private func recordPath(_ record: Record, for path: String) -> String {
+    "\(NodePaths.overwrittenLines)/\(SHA256.digest(of: Array(path.utf8)).description).\(record.rawValue)"
   }
 }

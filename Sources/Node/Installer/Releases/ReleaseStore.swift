@@ -64,9 +64,8 @@ struct ReleaseStore {
 
   /// Returns an ID for a new release: its digest, followed by a number if a release that must stay has that ID.
   func findUnusedID(for digest: String, avoiding reservedID: String? = nil) throws(InstallerError) -> String {
-    var usedIDs = [try InstalledRelease.readID(at: NodePaths.previous, in: tree), reservedID].compactMap {
-      $0
-    }
+    let previousID = try InstalledRelease.readID(at: NodePaths.previous, in: tree)
+    var usedIDs = [previousID, reservedID].compactMap { $0 }
     if let activeID = try InstalledRelease.readID(at: NodePaths.current, in: tree) {
       usedIDs += [activeID] + (try InstalledRelease.readEarlierIDs(of: activeID, in: tree))
     }

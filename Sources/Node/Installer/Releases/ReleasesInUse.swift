@@ -1,48 +1,51 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// The releases from which running services were started. A process that has resolved a link, as interpreters do with
-/// their script, reads that release's files for as long as it runs. A boot starts all from the active one.
+/// Records the releases from which running services were started.
+///
+/// A process that has resolved a link, as interpreters do with their script, reads that release's files for as long as it
+/// runs. After a reboot, all services run from the active release.
 struct ReleasesInUse {
-  private struct Start {
+  private struct ServiceStart {
     let unit: String
-    /// When it became active, by the clock of this boot.
-    let moment: String
-    let release: String
+    /// The time at which the unit became active, by the monotonic clock.
+    let time: String
+    let releaseID: String
   }
 
   let tree: NodeTree
 
-  var releaseIDs: [String] { starts.map { $0.release } }
+  /// The IDs of the recorded releases. Each access reads the record.
+  var releaseIDs: [String] { loadStarts().map { $0.releaseID } }
 
-  private var starts: [Start] {
-    tree.readWords(in: NodePaths.releasesInUse).filter { $0.count == 3 }.map {
-      Start(unit: $0[0], moment: $0[1], release: $0[2])
-    }
-  }
-
-  /// Before a switch away from a release: a service that has started since the last one is of that release.
+  /// Records the release from which each daemon was started. Call it before a switch away from `release`.
   ///
-  /// - Parameter ending: Units whose processes end with the switch.
+  /// A daemon that has started since the last switch runs from `release`. It gets no entry if it is among `endingUnits`,
+  /// whose processes end with the switch.
   func recordRunningServices(
-    of release: InstalledRelease, endingUnits ending: [String], using manager: ServiceManager
+    of release: InstalledRelease, endingUnits: [String], using manager: ServiceManager
   ) throws(InstallerError) {
-    let known: [Start] = starts
-    var text: String = ""
+    let recordedStarts = loadStarts()
+    var text = ""
     manager.prefetchStatus(of: release.units.names)
     for unit in release.units where unit.role == .daemon {
-      let isEnding: Bool = ending.contains(unit.name)
-      let earlier: Start? = known.first { $0.unit == unit.name }
-      guard !isEnding || earlier != nil, let moment = manager.status(of: unit.name).lastActivation, moment > 0
-      else {
-        continue
-      }
-      if let earlier, earlier.moment == "\(moment)" {
-        text += "\(unit.name) \(moment) \(earlier.release)\n"
+      let isEnding = endingUnits.contains(unit.name)
+      let recordedStart = recordedStarts.first { $0.unit == unit.name }
+      if isEnding, recordedStart == nil { continue }
+      guard let time = manager.status(of: unit.name).lastActivation, time > 0 else { continue }
+      if let recordedStart, recordedStart.time == "\(time)" {
+        text += "\(unit.name) \(time) \(recordedStart.releaseID)\n"
       } else if !isEnding {
-        text += "\(unit.name) \(moment) \(release.id)\n"
+        text += "\(unit.name) \(time) \(release.id)\n"
       }
     }
-    if !text.isEmpty || !known.isEmpty { try tree.writeVolatile(text, to: NodePaths.releasesInUse) }
+    if !text.isEmpty || !recordedStarts.isEmpty { try tree.writeVolatile(text, to: NodePaths.releasesInUse) }
+  }
+
+  /// Returns the recorded starts of services, or none if the record cannot be read.
+  private func loadStarts() -> [ServiceStart] {
+    tree.readWords(in: NodePaths.releasesInUse).filter { $0.count == 3 }.map { fields in
+      ServiceStart(unit: fields[0], time: fields[1], releaseID: fields[2])
+    }
   }
 }

@@ -2,114 +2,140 @@ internal import Bundles
 internal import Encodings
 internal import InstallerCalls
 
-/// Takes the node's secrets out of text: those at some paths, now and in each release, and those that rollouts keep.
+/// Redacts the node's secrets from text.
+///
+/// It knows the values at the given paths, both on the host and in each release, and those that rollouts keep.
 struct SecretRedactor {
-  /// A longer line is passed on in pieces.
-  private static let longestLine: Int = 1 << 20
+  /// The length above which an unfinished line is written in parts.
+  private static let lineLengthLimit: Int = 1 << 20
+  /// The number of bytes that are held back at the end of such a line, because they may begin a secret.
+  private static let heldBackLength: Int = 4096
+  private static let bufferSize: Int = 64 << 10
 
   private let tree: NodeTree
-  private let paths: [String]
-  private var filter: SecretFilter = SecretFilter()
-  /// The files that the filter has, each with its inode.
-  private var known: Set<String> = []
+  private let secretPaths: [String]
+  private var filter: SecretFilter = .init()
+  /// The inode, size and path of each file that has been read.
+  private var loadedFiles: Set<String> = []
 
-  init(tree: NodeTree, secretPaths paths: [String]) { (self.tree, self.paths) = (tree, paths) }
+  init(tree: NodeTree, secretPaths: [String]) {
+    self.tree = tree
+    self.secretPaths = secretPaths
+  }
 
+  /// Loads any new secrets, and returns the text with all secrets redacted.
   mutating func redact(_ text: String) throws(InstallerError) -> String {
-    try readSecrets()
+    try loadNewSecrets()
     return String(decoding: filter.blanked(Array(text.utf8)), as: UTF8.self)
   }
 
-  /// Copies standard input to its end. A line waits for its end, as a secret may come in two reads.
+  /// Reads standard input until it ends, and passes it to `write` with all secrets redacted.
   ///
-  /// - Parameter isJournal: Whether each line is an entry of `journalctl --output=json`.
+  /// An unfinished line is held back, because a secret may span two reads. Set `isJournal` if each line is an entry of
+  /// `journalctl --output=json`.
   mutating func redactStandardInput(isJournal: Bool, to write: ([UInt8]) -> Void) throws(InstallerError) {
-    var (buffer, waiting): ([UInt8], [UInt8]) = ([UInt8](repeating: 0, count: 64 << 10), [])
+    var buffer = [UInt8](repeating: 0, count: Self.bufferSize)
+    var pending: [UInt8] = []
     while true {
-      let count: Int = unsafe buffer.withUnsafeMutableBytes { unsafe tree.calls.readInput($0) }
+      let count = unsafe buffer.withUnsafeMutableBytes { unsafe tree.calls.readInput($0) }
       guard count >= 0 else {
         throw InstallerError(failedTo: "read", path: "dev/stdin", errno: NodeErrno(Int32(-count)))
       }
-      waiting += buffer.prefix(count)
-      guard !waiting.isEmpty || count > 0 else { return }
-      // A rollout may bring other secrets while a journal is followed.
-      try readSecrets()
-      let end: Int = count == 0 ? waiting.count : due(of: waiting, new: count, isJournal: isJournal)
-      let text: [UInt8] = Array(waiting[..<end])
-      waiting.removeFirst(end)
-      if end > 0 { write(isJournal ? entries(text) : filter.blanked(text)) }
-      if count == 0 { return }
+      let isAtEnd = count == 0
+      pending += buffer.prefix(count)
+      if isAtEnd, pending.isEmpty { return }
+      // A rollout may deliver other secrets while a journal is followed.
+      try loadNewSecrets()
+      let length =
+        isAtEnd ? pending.count : writableLength(of: pending, newByteCount: count, isJournal: isJournal)
+      let text = Array(pending[..<length])
+      pending.removeFirst(length)
+      if length > 0 { write(isJournal ? redactedJournal(text) : filter.blanked(text)) }
+      if isAtEnd { return }
     }
   }
 
-  /// How many bytes can be passed on.
-  private func due(of text: [UInt8], new: Int, isJournal: Bool) -> Int {
-    if let last = text.suffix(new).lastIndex(where: { $0 == 10 || $0 == 13 && !isJournal }) {
-      return last + 1
+  /// Returns how many leading bytes can be written without splitting a secret: all whole lines, or most of a very long one.
+  private func writableLength(of text: [UInt8], newByteCount: Int, isJournal: Bool) -> Int {
+    let lastLineEnd = text.suffix(newByteCount).lastIndex { byte in
+      byte == ASCII.newline || (byte == UInt8(ascii: "\r") && !isJournal)
     }
-    guard !isJournal, text.count > Self.longestLine else { return 0 }
-    let end: Int = text.count - 4096
+    if let lastLineEnd { return lastLineEnd + 1 }
+    guard !isJournal, text.count > Self.lineLengthLimit else { return 0 }
+    let end = text.count - Self.heldBackLength
     return filter.secrets(in: text).first { $0.contains(end) }?.upperBound ?? end
   }
 
-  private func entries(_ text: [UInt8]) -> [UInt8] {
-    Array(
-      text.split(separator: 10, omittingEmptySubsequences: false).map { entry(Array($0)) }.joined(separator: [
-        10
-      ]))
+  /// Returns lines of JSON journal entries with the secrets in their messages redacted.
+  private func redactedJournal(_ text: [UInt8]) -> [UInt8] {
+    let lines = text.split(separator: ASCII.newline, omittingEmptySubsequences: false)
+    return Array(lines.map { redactedJournalEntry(Array($0)) }.joined(separator: [ASCII.newline]))
   }
 
-  /// Only its message changes: a short secret may also be a part of its time.
-  private func entry(_ line: [UInt8]) -> [UInt8] {
+  /// Returns a journal entry with only its message redacted, because a short secret may also occur in its timestamp.
+  ///
+  /// A line that is not a JSON object is redacted as a whole.
+  private func redactedJournalEntry(_ line: [UInt8]) -> [UInt8] {
     do throws(JSONError) {
-      let limits: JSONLimits = JSONLimits(bytes: line.count, depth: 8, takesAnyNumber: true)
+      let limits = JSONLimits(bytes: line.count, depth: 8, takesAnyNumber: true)
       guard let fields = try JSONReader.parse(line, limits: limits).members else {
         return filter.blanked(line)
       }
-      return JSONValue.object(
-        fields.map { $0.key == "MESSAGE" ? JSONValue.Member($0.key, message($0.value)) : $0 }
-      ).compact
+      let redactedFields = fields.map { field in
+        field.key == "MESSAGE" ? JSONValue.Member(field.key, redactedMessage(field.value)) : field
+      }
+      return JSONValue.object(redactedFields).compact
     } catch {
       return filter.blanked(line)
     }
   }
 
-  /// The journal has a list of bytes for what is not plain text, and a list of values for a field that is there twice.
-  private func message(_ value: JSONValue) -> JSONValue {
+  /// Returns the value of a journal entry's `MESSAGE` field with its secrets redacted.
+  ///
+  /// The journal uses an array of bytes for anything but plain text, and an array of values for a repeated field.
+  private func redactedMessage(_ value: JSONValue) -> JSONValue {
     if let text = value.text {
       return .string(String(decoding: filter.blanked(Array(text.utf8)), as: UTF8.self))
     }
-    guard let parts = value.elements else { return value }
-    let bytes: [UInt8] = parts.compactMap { $0.number.flatMap { UInt8(exactly: $0) } }
-    return .array(
-      bytes.count == parts.count ? filter.blanked(bytes).map { .integer(Int($0)) } : parts.map { message($0) }
-    )
+    guard let elements = value.elements else { return value }
+    let bytes = elements.compactMap { element in element.number.flatMap { UInt8(exactly: $0) } }
+    guard bytes.count == elements.count else { return .array(elements.map { redactedMessage($0) }) }
+    return .array(filter.blanked(bytes).map { .integer(Int($0)) })
   }
 
-  private mutating func readSecrets() throws(InstallerError) {
-    var places: [String] = paths
-    for release in try contents(of: NodePaths.releases) { places += paths.map { release + "/files/" + $0 } }
-    for folder in NodePaths.keptSecrets { places += try contents(of: folder) }
-    for place in places {
-      guard let path = try tree.resolved(place), let status = try tree.status(path), status.kind == .file
+  /// Reads the secret files that it has not read before, and adds their values to the filter.
+  private mutating func loadNewSecrets() throws(InstallerError) {
+    for candidate in try findCandidatePaths() {
+      guard let path = try tree.resolved(candidate), let status = try tree.status(path), status.kind == .file
       else { continue }
-      let key: String = "\(status.inode) \(status.size) \(path)"
-      guard !known.contains(key), let value = try tree.read(path, limit: SecretDirectory.fileSizeLimit) else {
-        continue
-      }
-      known.insert(key)
-      if !Self.isCertificate(value) { filter.add(value) }
+      let identity = "\(status.inode) \(status.size) \(path)"
+      guard !loadedFiles.contains(identity) else { continue }
+      guard let value = try tree.read(path, limit: SecretDirectory.fileSizeLimit) else { continue }
+      loadedFiles.insert(identity)
+      // Rollouts keep certificates too, and everybody may see those.
+      if !Self.isPublicCertificate(value) { filter.add(value) }
     }
   }
 
-  /// Rollouts keep those too, and everybody may see them.
-  private static func isCertificate(_ value: [UInt8]) -> Bool {
-    value.starts(with: "-----BEGIN CERTIFICATE-----".utf8)
-      && !ByteMatcher.contains(value, subsequence: Array("PRIVATE KEY".utf8))
+  /// Returns every path that may have a secret: on the host, in each release, and in the history that rollouts keep.
+  private func findCandidatePaths() throws(InstallerError) -> [String] {
+    var paths = secretPaths
+    for release in try listPaths(in: NodePaths.releases) {
+      paths += secretPaths.map { release + "/files/" + $0 }
+    }
+    for directory in NodePaths.keptSecrets { paths += try listPaths(in: directory) }
+    return paths
   }
 
-  private func contents(of folder: String) throws(InstallerError) -> [String] {
-    guard let place = try tree.resolved(folder) else { return [] }
-    return try tree.list(place).map { place + "/" + $0 }
+  /// Returns the paths of a directory's entries, or none if it is missing. It follows links to the directory.
+  private func listPaths(in directory: String) throws(InstallerError) -> [String] {
+    guard let resolvedPath = try tree.resolved(directory) else { return [] }
+    return try tree.list(resolvedPath).map { resolvedPath + "/" + $0 }
+  }
+
+  /// Returns whether a value is a PEM certificate without a private key.
+  private static func isPublicCertificate(_ value: [UInt8]) -> Bool {
+    value.starts(with: "-----BEGIN CERTIFICATE-----".utf8)
+      && !ByteMatcher.contains(value, subsequence: Array("PRIVATE KEY".utf8))
   }
 }

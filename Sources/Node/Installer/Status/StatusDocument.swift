@@ -40,6 +40,7 @@ struct StatusDocument {
     return status
   }
 
+  /// Adds the release's identity, data directories, skipped rules, certificates and quorum groups to the status.
   private func addActiveRelease(_ release: InstalledRelease, to status: inout InstallerStatus) {
     let manifest = release.manifest
     status.active = InstallerStatus.Release(

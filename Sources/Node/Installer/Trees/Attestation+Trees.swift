@@ -3,42 +3,48 @@ internal import Bundles
 internal import Digests
 internal import InstallerCalls
 
-/// Holds the files of a tree against its list.
 extension Attestation {
-  /// A tree that is gone would have a finding for each file.
-  private static var mostDifferences: Int { 1000 }
+  /// The number of differences at which the check of a tree stops. A deleted tree would have one for each file.
+  private static var treeDifferenceLimit: Int { 1000 }
 
-  func differences(in row: BundleManifest.File) throws(InstallerError) -> [Difference] {
-    let top: String = NodePaths.stored(row.path, in: release.id)
-    let folders: OpenFolders = OpenFolders(tree, below: top)
-    var (found, failure): ([Difference], InstallerError?) = ([], nil)
+  /// Returns the differences between a tree's stored files and its file lists. A damaged list is a difference too.
+  func findDifferences(inTree manifestEntry: BundleManifest.File) throws(InstallerError) -> [Difference] {
+    let root = NodePaths.stored(manifestEntry.path, in: release.id)
+    let directories = OpenFolders(tree, below: root)
+    var differences: [Difference] = []
+    // An error in reading a file is kept apart, so that it is not mistaken for a damaged list.
+    var fileError: InstallerError?
     do throws(InstallerError) {
-      try release.trees(in: tree).walk(row) { entry throws(InstallerError) in
-        guard failure == nil, found.count < Self.mostDifferences else { return }
+      try release.trees(in: tree).walk(manifestEntry) { entry throws(InstallerError) in
+        guard fileError == nil, differences.count < Self.treeDifferenceLimit else { return }
         do throws(InstallerError) {
-          let flaws: [String]? = try folders.inFolder(entry.folder) { folder throws(InstallerError) in
-            try self.flaws(of: entry, in: folder)
-          }
-          for what in flaws ?? [Self.missing] {
-            found.append(Difference(path: top + "/" + entry.path, reason: what))
+          for reason in try findMismatches(of: entry, in: directories) {
+            differences.append(Difference(path: root + "/" + entry.path, reason: reason))
           }
         } catch {
-          failure = error
+          fileError = error
         }
       }
     } catch {
-      found.append(Difference(path: top, reason: error.message))
+      differences.append(Difference(path: root, reason: error.message))
     }
-    if let failure { throw failure }
-    return found
+    if let fileError { throw fileError }
+    return differences
   }
 
-  private func flaws(of entry: TreeList.Entry, in folder: NodeTree) throws(InstallerError) -> [String] {
-    switch entry.kind {
-    case .link(let target):
-      return try folder.link(entry.name) == target ? [] : ["not the link that the signed release has"]
-    case .file(let content):
-      return try flaws(of: entry.name, in: folder, digest: content.digest, mode: content.mode, owner: 0)
+  /// Compares a file or link of a tree with its entry in the list, and returns a message for each mismatch.
+  private func findMismatches(
+    of entry: TreeList.Entry, in directories: OpenFolders
+  ) throws(InstallerError) -> [String] {
+    let reasons = try directories.inFolder(entry.folder) { directory throws(InstallerError) -> [String] in
+      switch entry.kind {
+      case .link(let target):
+        return try directory.link(entry.name) == target ? [] : ["not the link that the signed release has"]
+      case .file(let content):
+        return try findMismatches(
+          at: entry.name, in: directory, digest: content.digest, mode: content.mode, owner: 0)
+      }
     }
+    return reasons ?? [Self.missingFileReason]
   }
 }

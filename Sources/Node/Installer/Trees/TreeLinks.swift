@@ -2,116 +2,147 @@ internal import BundleReading
 internal import Bundles
 internal import InstallerCalls
 
-/// Finds the links that show the trees of a release at their paths.
+/// Chooses the symbolic links through which the trees of a release appear at their paths.
 ///
 /// One link is enough for a whole tree. But a directory stays a real one, with a link for each of its entries, if the host has
 /// other files in it or a service writes below it.
 struct TreeLinks {
   private let tree: NodeTree
-  private let replaced: ReplacedDirectories
-  /// Directories that must be real ones.
-  private let needed: Set<String>
+  private let replacedDirectories: ReplacedDirectories
+  /// The directories that must not become links.
+  private let requiredDirectories: Set<String>
 
-  /// - Parameter text: Gives units and tmpfiles.d(5) by path.
+  /// Returns the sorted paths at which a bundle's trees need links.
+  ///
+  /// `readFile` returns the bundle's units and tmpfiles.d(5) files by path.
   static func findPaths(
     for bundle: OpenBundle, in tree: NodeTree, replacing active: InstalledRelease?,
-    readFile text: (String) -> [UInt8]?
+    readFile: (String) -> [UInt8]?
   ) throws(InstallerError) -> [String] {
-    let manifest: BundleManifest = bundle.manifest
+    let manifest = bundle.manifest
     guard !manifest.trees.isEmpty else { return [] }
-    let written: [String] =
-      DataDirectory.all(of: manifest, text: text).map { $0.path } + workplaces(of: manifest, text: text)
-    let others: [String] = written + manifest.host.madeFiles + manifest.secrets.map { $0.path }
-    let links: TreeLinks = TreeLinks(
-      tree: tree, replaced: ReplacedDirectories(tree, of: active),
-      needed: Set(written + others.flatMap(NodePaths.ancestors)))
-    var found: [String] = []
-    for row in manifest.trees { found += try links.paths(of: row, in: bundle.trees) }
-    return found.sorted()
+    let dataDirectories = DataDirectory.all(of: manifest, text: readFile).map { $0.path }
+    let writableDirectories = dataDirectories + writableWorkingDirectories(of: manifest, readFile: readFile)
+    let hostPaths = writableDirectories + manifest.host.madeFiles + manifest.secrets.map { $0.path }
+    let links = TreeLinks(
+      tree: tree, replacedDirectories: ReplacedDirectories(tree, of: active),
+      requiredDirectories: Set(writableDirectories + hostPaths.flatMap(NodePaths.ancestors)))
+    var paths: [String] = []
+    for entry in manifest.trees { paths += try links.findPaths(forTree: entry, in: bundle.trees) }
+    return paths.sorted()
   }
 
-  /// A kept release with links that suit the host as it is now: a directory that has got data since has to stay.
+  /// Chooses a kept release's tree links again, records them if they have changed, and returns the updated release.
   ///
-  /// - Parameter active: The release whose links are about to go.
+  /// A directory that has received data since the release ran must stay. The links of `active` are about to be removed.
   static func updateRecord(
-    of kept: InstalledRelease, in tree: NodeTree, replacing active: InstalledRelease?
+    of release: InstalledRelease, in tree: NodeTree, replacing active: InstalledRelease?
   ) throws(InstallerError) -> InstalledRelease {
-    let links: TreeLinks = TreeLinks(
-      tree: tree, replaced: ReplacedDirectories(tree, of: active),
-      needed: Set(kept.treeLinks.flatMap(NodePaths.ancestors)))
-    let record: String = NodePaths.treeLinks(of: kept.id)
-    var found: [String] = []
+    let links = TreeLinks(
+      tree: tree, replacedDirectories: ReplacedDirectories(tree, of: active),
+      requiredDirectories: Set(release.treeLinks.flatMap(NodePaths.ancestors)))
+    var paths: [String] = []
     do throws(InstallerError) {
-      for row in kept.manifest.trees { found += try links.paths(of: row, in: kept.trees(in: tree)) }
+      for entry in release.manifest.trees {
+        paths += try links.findPaths(forTree: entry, in: release.trees(in: tree))
+      }
     } catch {
-      throw InstallerError(failedTo: "read", path: NodePaths.lists(of: kept.id), errno: .io)
+      throw InstallerError(failedTo: "read", path: NodePaths.lists(of: release.id), errno: .io)
     }
-    guard found.sorted() != kept.treeLinks else { return kept }
-    try tree.writeRecord(found.sorted(), in: record)
-    return try kept.reloaded(from: tree)
+    let sortedPaths = paths.sorted()
+    guard sortedPaths != release.treeLinks else { return release }
+    try tree.writeRecord(sortedPaths, in: NodePaths.treeLinks(of: release.id))
+    return try release.reloaded(from: tree)
   }
 
-  /// Ends the way back where a parked link cannot return, as a directory with data has its path. It can be repeated.
-  static func restoreBlockedLinks(of old: InstalledRelease, in tree: NodeTree) throws(InstallerError) {
-    var blocked: Set<String> = []
-    for path in Set(old.treeLinks + old.treeLinks.flatMap(NodePaths.ancestors)).sorted()
-    where try tree.find(path)?.kind == .directory {
-      if try tree.link(ObsoleteFiles.parkedPath(for: path)) == NodePaths.linkTarget(for: path) {
-        blocked.insert(path)
-      }
+  /// Finishes a rollback where a parked tree link cannot return, because a directory with data has its path.
+  ///
+  /// It links the tree's entries inside that directory, and removes the parked link. It is safe to repeat.
+  static func restoreBlockedLinks(of release: InstalledRelease, in tree: NodeTree) throws(InstallerError) {
+    let blockedPaths = try findBlockedPaths(of: release, in: tree)
+    guard !blockedPaths.isEmpty else { return }
+    for path in try updateRecord(of: release, in: tree, replacing: nil).linkedFiles
+    where blockedPaths.contains(path) || blockedPaths.containsAncestor(of: path) {
+      try createLink(at: path, in: tree)
     }
-    guard !blocked.isEmpty else { return }
-    for path in try updateRecord(of: old, in: tree, replacing: nil).linkedFiles
-    where blocked.contains(path) || NodePaths.ancestors(of: path).contains(where: blocked.contains) {
-      try tree.makeDirectories(NodePaths.parent(of: path))
-      if try tree.link(path) == NodePaths.linkTarget(for: path) { continue }
-      if try tree.status(path) != nil {
-        try tree.rename(path, to: ReleaseTransaction.findSetAsidePath(for: path, in: tree))
-      }
-      try tree.makeLink(NodePaths.linkTarget(for: path), at: path)
-    }
-    for path in blocked.sorted() {
+    for path in blockedPaths.sorted() {
+      let parkedPath = ObsoleteFiles.parkedPath(for: path)
       try tree.syncAll(NodePaths.parent(of: path))
-      try tree.remove(ObsoleteFiles.parkedPath(for: path))
-      try tree.sync(NodePaths.parent(of: ObsoleteFiles.parkedPath(for: path)))
+      try tree.remove(parkedPath)
+      try tree.sync(NodePaths.parent(of: parkedPath))
     }
   }
 
-  /// The working directories of the daemons that can write anywhere. Behind a link, one that a switch does not restart would
-  /// go on writing into the release that it has started from.
-  private static func workplaces(of manifest: BundleManifest, text: (String) -> [UInt8]?) -> [String] {
-    manifest.units.filter { $0.isEnabled }.compactMap { unit -> String? in
-      let bytes: [UInt8] = text(NodePaths.unitDirectory + unit.name) ?? []
-      let last = { (key: String) -> String? in UnitText.values(of: key, in: bytes).last }
-      guard last("User") ?? "root" == "root", !UnitText.hasDynamicUser(bytes),
-        last("ProtectSystem") != "strict"
-      else { return nil }
-      return last("WorkingDirectory").map { String($0.dropFirst()) }
-    }
-  }
-
-  private func paths(of row: BundleManifest.File, in trees: OpenTrees) throws(InstallerError) -> [String] {
-    if try canLink(row.path) { return [row.path] }
-    var (found, real, linked): ([String], Set<String>, String) = (
-      [], Set(NodePaths.ancestors(of: row.path) + [row.path]), "/"
-    )
-    try trees.walk(row) { entry throws(InstallerError) in
-      let path: String = row.path + "/" + entry.path
-      if path.hasPrefix(linked) { return }
-      for folder in NodePaths.ancestors(of: path) where !real.contains(folder) {
-        if try canLink(folder) {
-          linked = folder + "/"
-          return found.append(folder)
-        }
-        real.insert(folder)
+  /// Returns the paths that have a directory while the release's tree link for them is still parked.
+  private static func findBlockedPaths(
+    of release: InstalledRelease, in tree: NodeTree
+  ) throws(InstallerError) -> Set<String> {
+    let candidates = Set(release.treeLinks + release.treeLinks.flatMap(NodePaths.ancestors)).sorted()
+    var blockedPaths: Set<String> = []
+    for path in candidates where try tree.find(path)?.kind == .directory {
+      if try tree.link(ObsoleteFiles.parkedPath(for: path)) == NodePaths.linkTarget(for: path) {
+        blockedPaths.insert(path)
       }
-      found.append(path)
     }
-    return found
+    return blockedPaths
   }
 
-  private func canLink(_ folder: String) throws(InstallerError) -> Bool {
-    guard folder.utf8.contains(47), !needed.contains(folder) else { return false }
-    return try tree.find(folder)?.kind != .directory ? true : replaced.isReplaceable(folder)
+  /// Creates the link from a path into the active release, unless it exists. Anything else there is set aside.
+  private static func createLink(at path: String, in tree: NodeTree) throws(InstallerError) {
+    let target = NodePaths.linkTarget(for: path)
+    try tree.makeDirectories(NodePaths.parent(of: path))
+    guard try tree.link(path) != target else { return }
+    if try tree.status(path) != nil {
+      try tree.rename(path, to: ReleaseTransaction.findSetAsidePath(for: path, in: tree))
+    }
+    try tree.makeLink(target, at: path)
+  }
+
+  /// Returns the working directories of the enabled units that can write anywhere.
+  ///
+  /// Behind a link, a daemon that a switch does not restart would keep writing into the release that it started from.
+  private static func writableWorkingDirectories(
+    of manifest: BundleManifest, readFile: (String) -> [UInt8]?
+  ) -> [String] {
+    manifest.units.filter { $0.isEnabled }.compactMap { unit -> String? in
+      let unitFile = readFile(NodePaths.unitDirectory + unit.name) ?? []
+      let setting = { (key: String) in UnitText.values(of: key, in: unitFile).last }
+      let runsAsRoot = (setting("User") ?? "root") == "root" && !UnitText.hasDynamicUser(unitFile)
+      guard runsAsRoot, setting("ProtectSystem") != "strict" else { return nil }
+      return setting("WorkingDirectory").map { String($0.dropFirst()) }
+    }
+  }
+
+  /// Returns the link paths for one tree: its outermost directories that can be links, and each file outside them.
+  private func findPaths(
+    forTree manifestEntry: BundleManifest.File, in trees: OpenTrees
+  ) throws(InstallerError) -> [String] {
+    let root = manifestEntry.path
+    if try canBeLink(root) { return [root] }
+    var paths: [String] = []
+    var realDirectories = Set(NodePaths.ancestors(of: root) + [root])
+    // Paths are relative, so the initial value matches none.
+    var lastLinkedPrefix = "/"
+    try trees.walk(manifestEntry) { entry throws(InstallerError) in
+      let path = root + "/" + entry.path
+      if path.hasPrefix(lastLinkedPrefix) { return }
+      for directory in NodePaths.ancestors(of: path) where !realDirectories.contains(directory) {
+        if try canBeLink(directory) {
+          lastLinkedPrefix = directory + "/"
+          paths.append(directory)
+          return
+        }
+        realDirectories.insert(directory)
+      }
+      paths.append(path)
+    }
+    return paths
+  }
+
+  /// Returns whether one link can stand for a directory: it is not top-level, required, or in use by the host.
+  private func canBeLink(_ directory: String) throws(InstallerError) -> Bool {
+    guard directory.utf8.contains(ASCII.slash), !requiredDirectories.contains(directory) else { return false }
+    guard try tree.find(directory)?.kind == .directory else { return true }
+    return try replacedDirectories.isReplaceable(directory)
   }
 }

@@ -3,105 +3,120 @@ internal import Bundles
 internal import Digests
 internal import InstallerCalls
 
-/// Writes a tree into a staged release. A file that a kept release has gets another name, and takes no room.
+/// Writes a tree into a staged release. A file that is unchanged since a kept release is hard-linked, and takes no space.
 struct TreeStaging {
   let manifestEntry: BundleManifest.File
   let trees: OpenTrees
   let keptBlobs: KeptBlobs
-  /// The directory of the staged release.
   let stagingDirectory: String
 
   private var tree: NodeTree { keptBlobs.tree }
 
-  /// Returns the files that it has written, for reading them back.
+  /// Writes the tree's lists, files and links. Returns the files that are not hard links, so that they can be read back.
   func run() throws(InstallerError) -> [StagedFileVerifier.File] {
-    let top: String = stagingDirectory + "/files/" + manifestEntry.path
-    let folders: OpenFolders = OpenFolders(tree, below: top, makes: true)
-    let former: [OpenFolders] = keptBlobs.releases.map {
-      OpenFolders(tree, below: NodePaths.stored(manifestEntry.path, in: $0.id))
+    let root = manifestEntry.path
+    let directories = OpenFolders(tree, below: stagingDirectory + "/files/" + root, makes: true)
+    let keptTrees = keptBlobs.releases.map { OpenFolders(tree, below: NodePaths.stored(root, in: $0.id)) }
+    var writtenFiles: [StagedFileVerifier.File] = []
+    var omittedEntries: [TreeList.Entry] = []
+    for digest in try [manifestEntry.digest] + trees.parts(of: manifestEntry) {
+      try writeList(withDigest: digest)
     }
-    var (written, moved): ([StagedFileVerifier.File], [TreeList.Entry]) = ([], [])
-    for list in try [manifestEntry.digest] + trees.parts(of: manifestEntry) { try write(list: list) }
     try trees.walk(manifestEntry) { entry throws(InstallerError) in
-      try work(on: entry, in: folders) { folder throws(InstallerError) in
+      try withDirectory(of: entry, in: directories) { directory throws(InstallerError) in
         switch entry.kind {
         case .link(let target):
-          try folder.makeLink(target, at: entry.name)
+          try directory.makeLink(target, at: entry.name)
         case .file(let content):
-          if former.contains(where: { link(entry, content, from: $0, into: folder) }) { return }
-          guard trees.has(content.digest) else { return moved.append(entry) }
-          try folder.createFileFromChunks(entry.name, mode: content.mode, owner: (0, 0)) {
-            put throws(InstallerError) in
-            try trees.copy(content.digest, put)
+          for keptTree in keptTrees {
+            if hardLink(entry, ifMatching: content, from: keptTree, into: directory) { return }
           }
-          written.append(
-            StagedFileVerifier.File(
-              path: manifestEntry.path + "/" + entry.path, size: content.size, digest: content.digest))
+          if trees.has(content.digest) {
+            writtenFiles.append(try extract(entry, content: content, into: directory))
+          } else {
+            omittedEntries.append(entry)
+          }
         }
       }
     }
-    return try written + write(moved, in: folders)
+    return try writtenFiles + copyFromKeptReleases(omittedEntries, into: directories)
   }
 
-  /// The files that the node has at other paths.
-  private func write(
-    _ moved: [TreeList.Entry], in folders: OpenFolders
+  /// Writes a file from the bundle into a directory, and returns its description for reading it back.
+  private func extract(
+    _ entry: TreeList.Entry, content: TreeList.Content, into directory: NodeTree
+  ) throws(InstallerError) -> StagedFileVerifier.File {
+    try directory.createFileFromChunks(entry.name, mode: content.mode, owner: (0, 0)) {
+      write throws(InstallerError) in
+      try trees.copy(content.digest, write)
+    }
+    return StagedFileVerifier.File(
+      path: manifestEntry.path + "/" + entry.path, size: content.size, digest: content.digest)
+  }
+
+  /// Copies files that the bundle omits from wherever the kept releases have their content, and returns them.
+  private func copyFromKeptReleases(
+    _ entries: [TreeList.Entry], into directories: OpenFolders
   ) throws(InstallerError) -> [StagedFileVerifier.File] {
-    var wanted: Set<SHA256Digest> = []
-    for entry in moved { if case .file(let content) = entry.kind { wanted.insert(content.digest) } }
-    let sources: [SHA256Digest: String] = keptBlobs.findCopies(of: wanted)
-    var written: [StagedFileVerifier.File] = []
-    for entry in moved {
+    var digests: Set<SHA256Digest> = []
+    for entry in entries {
+      if case .file(let content) = entry.kind { digests.insert(content.digest) }
+    }
+    let sources = keptBlobs.findCopies(of: digests)
+    var writtenFiles: [StagedFileVerifier.File] = []
+    for entry in entries {
       guard case .file(let content) = entry.kind else { continue }
-      let path: String = manifestEntry.path + "/" + entry.path
+      let path = manifestEntry.path + "/" + entry.path
       guard let source = sources[content.digest] else { throw KeptBlobs.missingFileError(for: path) }
-      try work(on: entry, in: folders) { folder throws(InstallerError) in
-        try folder.create(entry.name, mode: content.mode, owner: (0, 0), isDurable: false) {
+      try withDirectory(of: entry, in: directories) { directory throws(InstallerError) in
+        try directory.create(entry.name, mode: content.mode, owner: (0, 0), isDurable: false) {
           file throws(InstallerError) in
-          try tree.readChunks(of: source) { piece throws(InstallerError) in
-            try folder.write(piece, to: file, entry.name)
+          try tree.readChunks(of: source) { chunk throws(InstallerError) in
+            try directory.write(chunk, to: file, entry.name)
           }
         }
       }
-      written.append(StagedFileVerifier.File(path: path, size: content.size, digest: content.digest))
+      writtenFiles.append(StagedFileVerifier.File(path: path, size: content.size, digest: content.digest))
     }
-    return written
+    return writtenFiles
   }
 
-  private func link(
-    _ entry: TreeList.Entry, _ content: TreeList.Content, from former: OpenFolders, into folder: NodeTree
+  /// Hard-links a kept release's file at the same path, if its content, mode and owner are right. Returns whether it did.
+  private func hardLink(
+    _ entry: TreeList.Entry, ifMatching content: TreeList.Content, from keptTree: OpenFolders,
+    into directory: NodeTree
   ) -> Bool {
     let isLinked: Bool?? = ignoringIOErrors { () throws(InstallerError) in
-      try former.inFolder(entry.folder) { source throws(InstallerError) -> Bool in
-        guard
-          let status = keptBlobs.digests.findFile(
-            at: entry.name, withDigest: content.digest, size: content.size, in: source)
-        else {
-          return false
-        }
-        return status.mode == content.mode && status.owner == 0
-          && source.linkFile(entry.name, in: folder, at: entry.name)
+      try keptTree.inFolder(entry.folder) { source throws(InstallerError) -> Bool in
+        let status = keptBlobs.digests.findFile(
+          at: entry.name, withDigest: content.digest, size: content.size, in: source)
+        guard let status, status.mode == content.mode, status.owner == 0 else { return false }
+        return source.linkFile(entry.name, in: directory, at: entry.name)
       }
     }
     return isLinked == true
   }
 
-  private func write(list digest: SHA256Digest) throws(InstallerError) {
-    let path: String = stagingDirectory + "/lists/" + digest.description
-    // Two trees may share a part.
+  /// Stores one of the tree's file lists in the staged release, as a hard link if a kept release has it.
+  private func writeList(withDigest digest: SHA256Digest) throws(InstallerError) {
+    let path = stagingDirectory + "/lists/" + digest.description
+    // Two trees may share a list.
     if try tree.status(path) != nil { return }
     if let copy = keptBlobs.findList(withDigest: digest), tree.linkFile(copy.path, at: path) { return }
-    let bytes: [UInt8] = try trees.list(digest, of: manifestEntry)
-    try tree.createFileFromChunks(path, mode: 0o644, owner: (0, 0)) { put throws(InstallerError) in
-      try put(bytes)
+    let bytes = try trees.list(digest, of: manifestEntry)
+    try tree.createFileFromChunks(path, mode: 0o644, owner: (0, 0)) { write throws(InstallerError) in
+      try write(bytes)
     }
   }
 
-  private func work(
-    on entry: TreeList.Entry, in folders: OpenFolders, _ body: (NodeTree) throws(InstallerError) -> Void
+  /// Calls `body` with the staged directory in which an entry belongs, and throws if that cannot be opened.
+  private func withDirectory(
+    of entry: TreeList.Entry, in directories: OpenFolders, _ body: (NodeTree) throws(InstallerError) -> Void
   ) throws(InstallerError) {
-    if try folders.inFolder(entry.folder, body) != nil { return }
-    throw InstallerError(
-      .io, "cannot open a directory that was just created", subject: manifestEntry.path + "/" + entry.folder)
+    guard try directories.inFolder(entry.folder, body) != nil else {
+      throw InstallerError(
+        .io, "cannot open a directory that was just created", subject: manifestEntry.path + "/" + entry.folder
+      )
+    }
   }
 }

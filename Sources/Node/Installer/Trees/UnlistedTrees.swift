@@ -9,7 +9,7 @@ struct UnlistedTrees {
 
   private var tree: NodeTree { context.tree }
 
-  /// Warns about each such tree and, except in a dry run, copies it to where the operator's edits are kept.
+  /// Warns about each active tree with a damaged file list and, except in a dry run, copies it to the directory of kept edits.
   ///
   /// The next release may have intact copies of the same lists.
   func save(borrowingListsFrom next: InstalledRelease?, isDryRun: Bool = false) throws(InstallerError) {
@@ -30,6 +30,7 @@ struct UnlistedTrees {
     }
   }
 
+  /// Copies a release's stored tree to the directory of kept edits, and removes the secrets from the copy.
   private func copyWithoutSecrets(_ path: String, ofRelease id: String) throws(InstallerError) {
     var copy = try tree.prepareCopyPath(forEditAt: path)
     if try tree.status(copy) != nil { copy = try ReleaseTransaction.findSetAsidePath(for: copy, in: tree) }

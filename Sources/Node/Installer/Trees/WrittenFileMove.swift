@@ -1,225 +1,260 @@
 internal import Bundles
-internal import Digests
 internal import InstallerCalls
 
-/// Moves `WrittenFiles` to where their paths lead under a release: into its tree, or onto the host.
+/// Moves `WrittenFiles` to where their paths lead under a target release: into its tree, or onto the host.
 ///
-/// Each step can be repeated, and none overwrites a file. Before a file moves, a link at its new place leads to it. Afterwards
-/// one at its old place does, for the processes that still run there.
+/// Each step can be repeated, and none overwrites a file. Before a file moves, a *forwarding link* at its new location leads
+/// to it. Afterwards one at its old location does, for the processes that still run there.
+///
+/// A file is *visible* if a tree link has shown it at its installed path. Otherwise only the processes that run inside its
+/// release have seen it.
 final class WrittenFileMove {
-  private let tree: NodeTree
-  /// `nil` if the host has no release any more.
-  private let target: InstalledRelease?
-  private let links: Set<String>
-  /// Paths in the target's trees that are not its own.
-  private var written: Set<String> = []
-  /// The releases in which a file had to stay, and the first reason.
+  /// The margin that is added to the number of forwarding links when checking for disk space.
+  private static let spaceMargin: Int = 256
+
+  /// The IDs of the releases from which a file could not be moved.
   private(set) var failedReleaseIDs: [String] = []
+  /// The error of the first file that could not be moved.
   private(set) var firstError: InstallerError?
 
+  private let tree: NodeTree
+  /// The release that receives the files, or `nil` if the host no longer has one.
+  private let target: InstalledRelease?
+  private let targetLinks: Set<String>
+  /// The installed paths of the written files that the target already has.
+  private var writtenPaths: Set<String> = []
+
   init(in tree: NodeTree, to target: InstalledRelease?) {
-    (self.tree, self.target, links) = (tree, target, Set(target?.treeLinks ?? []))
+    self.tree = tree
+    self.target = target
+    targetLinks = Set(target?.treeLinks ?? [])
   }
 
-  /// Shows the files of the active release in the target, and moves nothing.
+  // MARK: Linking
+
+  /// Creates links in the target release that lead to another release's written files. It moves nothing.
   ///
-  /// - Parameter isView: Whether the host's directories have the target's links already, in a layer that does not last.
-  func linkFiles(of source: InstalledRelease, isView: Bool = false) throws(InstallerError) {
-    let shown: Set<String> = Set(source.treeLinks)
-    for path in try WrittenFiles(in: tree, of: source).paths {
-      let isShown: Bool = NodePaths.ancestors(of: path).contains(where: shown.contains)
-      try show(NodePaths.stored(path, in: source.id), as: path, isShown, onHost: isView && isShown)
+  /// Set `isView` if the host's directories already have the target's links, in a temporary layer.
+  func linkFiles(of release: InstalledRelease, isView: Bool = false) throws(InstallerError) {
+    let treeLinks = Set(release.treeLinks)
+    for path in try WrittenFiles(in: tree, of: release).paths {
+      let isVisible = treeLinks.containsAncestor(of: path)
+      try linkItem(
+        at: NodePaths.stored(path, in: release.id), as: path, isVisible: isVisible,
+        mayChangeHost: isView && isVisible)
     }
   }
 
-  /// Takes the files of these releases, or of all.
-  func moveFiles(fromReleases names: [String]? = nil) throws(InstallerError) {
-    let others: [String] = try WrittenFiles.findReleasesWithTrees(in: tree).filter {
-      $0 != target?.id && names?.contains($0) != false
+  /// Creates a link to `source` at the destination of an installed path, unless that is occupied.
+  ///
+  /// If both are directories, it links each entry. A destination outside the target release needs `mayChangeHost`.
+  private func linkItem(
+    at source: String, as path: String, isVisible: Bool, mayChangeHost: Bool
+  ) throws(InstallerError) {
+    if let names = try listEntriesToMerge(from: source, into: path, isVisible: isVisible) {
+      for name in names {
+        try linkItem(
+          at: source + "/" + name, as: path + "/" + name, isVisible: isVisible, mayChangeHost: mayChangeHost)
+      }
+      return
     }
-    var signposts: [String] = []
+    let preferredPath = destinationPath(for: path, isVisible: isVisible)
+    guard mayChangeHost || preferredPath != path else { return }
+    let destination = try prepareDestination(preferredPath, for: source)
+    if destination != path { try removeForwardingLink(at: destination, for: path) }
+    if try tree.status(destination) == nil { try tree.makeLink("/" + source, at: destination) }
+  }
+
+  /// Removes the target's forwarding link for an installed path, unless it leads straight to a file.
+  ///
+  /// Such a link is still of use, because its file is on the host or had to stay in another release.
+  private func removeStaleLink(for path: String, in target: InstalledRelease) throws(InstallerError) {
+    let storedPath = NodePaths.stored(path, in: target.id)
+    guard let linkTarget = try tree.link(storedPath) else { return }
+    if let status = try tree.find(String(linkTarget.dropFirst())), status.kind != .link { return }
+    try removeForwardingLink(at: storedPath, for: path)
+  }
+
+  /// Removes `linkPath` if it is a forwarding link for an installed path, and leaves anything else alone.
+  private func removeForwardingLink(at linkPath: String, for path: String) throws(InstallerError) {
+    if try tree.hasForwardingLink(at: linkPath, for: path) { try tree.remove(linkPath) }
+  }
+
+  // MARK: Moving
+
+  /// Moves the written files of the given releases, or of all, to the target, and removes its stale forwarding links.
+  ///
+  /// A file that cannot be moved stays, and is reported in `failedReleaseIDs` and `firstError`.
+  func moveFiles(fromReleases ids: [String]? = nil) throws(InstallerError) {
+    let sourceIDs = try WrittenFiles.findReleasesWithTrees(in: tree).filter { id in
+      id != target?.id && (ids?.contains(id) ?? true)
+    }
+    var forwardingLinks: [String] = []
     if let target {
-      let own: WrittenFiles = try WrittenFiles(in: tree, of: target)
-      (written, signposts) = (Set(own.paths), own.signposts)
+      let targetFiles = try WrittenFiles(in: tree, of: target)
+      writtenPaths = Set(targetFiles.paths)
+      forwardingLinks = targetFiles.forwardingLinks
     }
-    for id in others {
-      if let source = try InstalledRelease.loadIfSupported(id: id, in: tree) { try gather(source) }
+    for id in sourceIDs {
+      if let release = try InstalledRelease.loadIfSupported(id: id, in: tree) { try moveFiles(of: release) }
     }
     guard let target else { return }
-    for path in signposts {
-      let stored: String = NodePaths.stored(path, in: target.id)
-      // One that leads straight to a file is still of use: that is on the host, or had to stay in another release.
-      guard let way = try tree.link(stored) else { continue }
-      let end: String = String(way.dropFirst())
-      if let status = try tree.find(end), status.kind != .link { continue }
-      if try tree.isSignpost(stored, to: path) { try tree.remove(stored) }
-    }
+    for path in forwardingLinks { try removeStaleLink(for: path, in: target) }
   }
 
-  /// Takes what was written into a directory of links while a switch has parked it.
-  func moveFiles(fromParked place: String, to path: String, exceptLinks former: [String: String])
-    throws(InstallerError)
-  {
-    guard try tree.status(place)?.kind == .directory else { return }
-    for name in try tree.list(place) {
-      let (inner, innerPath): (String, String) = (place + "/" + name, path + "/" + name)
-      if try tree.status(inner)?.kind == .directory {
-        try moveFiles(fromParked: inner, to: innerPath, exceptLinks: former)
-      } else if try former[innerPath] == nil ? true : tree.link(inner) != former[innerPath] {
-        try move(inner, to: innerPath, true)
-        try tree.syncAll(place)
+  /// Moves the files that were written into a directory of links, while a switch had parked it, to their installed paths.
+  ///
+  /// `links` has the targets of the previous release's own links, by path. Those links stay behind.
+  func moveFiles(
+    fromParked directory: String, to path: String, exceptLinks links: [String: String]
+  ) throws(InstallerError) {
+    guard try tree.status(directory)?.kind == .directory else { return }
+    for name in try tree.list(directory) {
+      let source = directory + "/" + name
+      let installedPath = path + "/" + name
+      if try tree.status(source)?.kind == .directory {
+        try moveFiles(fromParked: source, to: installedPath, exceptLinks: links)
+        continue
       }
+      if let linkTarget = links[installedPath], try tree.link(source) == linkTarget { continue }
+      try moveItem(at: source, to: installedPath, isVisible: true)
+      try tree.syncAll(directory)
     }
   }
 
-  private func gather(_ source: InstalledRelease) throws(InstallerError) {
-    let paths: [String] = try WrittenFiles(in: tree, of: source, borrowingListsFrom: target).paths
+  /// Moves one release's written files to the target, leaves forwarding links behind, and records any failures.
+  private func moveFiles(of release: InstalledRelease) throws(InstallerError) {
+    let paths = try WrittenFiles(in: tree, of: release, borrowingListsFrom: target).paths
     guard !paths.isEmpty else { return }
-    let (shown, all): (Set<String>, Set<String>) = (Set(source.treeLinks), Set(paths))
-    // These links must not use up the reserve.
-    let hasRoom: Bool = try DiskReserve(tree: tree).diskFullError(forFileCount: paths.count + 256) == nil
+    let treeLinks = Set(release.treeLinks)
+    let takenPaths = Set(paths)
+    // The forwarding links must not use up the reserve.
+    let hasSpaceForLinks =
+      try DiskReserve(tree: tree).diskFullError(forFileCount: paths.count + Self.spaceMargin) == nil
     for path in paths {
-      let stored: String = NodePaths.stored(path, in: source.id)
-      let isShown: Bool = NodePaths.ancestors(of: path).contains(where: shown.contains)
+      let storedPath = NodePaths.stored(path, in: release.id)
+      let isVisible = treeLinks.containsAncestor(of: path)
       do throws(InstallerError) {
-        let former: String? = try formerPath(of: path, in: source, isShown)
-        try move(stored, to: former.flatMap { all.contains($0) ? nil : $0 } ?? path, isShown)
-        let way: String = isShown ? "/" + path : NodePaths.linkTarget(for: path)
-        if hasRoom {
-          _ = ignoringIOErrors { () throws(InstallerError) in try tree.makeLink(way, at: stored) }
-        }
+        let originalPath = try findOriginalPath(ofSetAside: path, in: release, isVisible: isVisible) ?? path
+        let newPath = takenPaths.contains(originalPath) ? path : originalPath
+        try moveItem(at: storedPath, to: newPath, isVisible: isVisible)
       } catch {
         firstError = firstError ?? error
-        if failedReleaseIDs.last != source.id { failedReleaseIDs.append(source.id) }
+        if failedReleaseIDs.last != release.id { failedReleaseIDs.append(release.id) }
+        continue
       }
+      guard hasSpaceForLinks else { continue }
+      let linkTarget = isVisible ? "/" + path : NodePaths.linkTarget(for: path)
+      _ = ignoringIOErrors { () throws(InstallerError) in try tree.makeLink(linkTarget, at: storedPath) }
     }
     try tree.syncAll(NodePaths.releases)
   }
 
-  /// That of a file which had to make room for one of its release, if the target leaves it free.
-  private func formerPath(
-    of path: String, in source: InstalledRelease, _ isShown: Bool
-  ) throws(InstallerError) -> String? {
-    let former: String = String(path.dropLast(ReleaseTransaction.setAsideSuffix.utf8.count))
-    guard path.hasSuffix(ReleaseTransaction.setAsideSuffix), !former.hasSuffix("/"),
-      try tree.status(NodePaths.stored(former, in: source.id))?.kind == .file
-    else { return nil }
-    let next: String = place(of: former, isShown)
-    if try tree.find(next) == nil { return former }
-    return try tree.isSignpost(next, to: former) ? former : nil
-  }
-
-  /// - Parameter isShown: Whether the file has been at its path. If not, only a process that runs in the release has seen it.
-  private func place(of path: String, _ isShown: Bool) -> String {
-    guard let target,
-      isShown
-        ? NodePaths.ancestors(of: path).contains(where: links.contains)
-        : target.manifest.trees.contains(where: { $0.encloses(path) })
-    else { return path }
-    return NodePaths.stored(path, in: target.id)
-  }
-
-  /// The entries of a directory that the target has as well; `nil` for all else.
-  private func merged(
-    _ source: String, into path: String, _ isShown: Bool
-  ) throws(InstallerError) -> [String]? {
-    guard try tree.status(source)?.kind == .directory,
-      try tree.hasDirectories(above: place(of: path + "/", isShown))
-    else { return nil }
-    return try tree.list(source)
-  }
-
-  private func show(_ source: String, as path: String, _ isShown: Bool, onHost: Bool) throws(InstallerError) {
-    if let names = try merged(source, into: path, isShown) {
-      for name in names { try show(source + "/" + name, as: path + "/" + name, isShown, onHost: onHost) }
-      return
-    }
-    guard onHost || place(of: path, isShown) != path else { return }
-    let place: String = try makeWay(to: place(of: path, isShown), for: source)
-    if place != path, try tree.isSignpost(place, to: path) { try tree.remove(place) }
-    if try tree.status(place) == nil { try tree.makeLink("/" + source, at: place) }
-  }
-
-  private func move(_ source: String, to path: String, _ isShown: Bool) throws(InstallerError) {
-    if try tree.isSignpost(source, to: path) { return try tree.remove(source) }
-    if let names = try merged(source, into: path, isShown) {
-      for name in names { try move(source + "/" + name, to: path + "/" + name, isShown) }
+  /// Moves a file or directory to the destination of an installed path, merging directories and overwriting nothing.
+  ///
+  /// Of two written files, the newer one gets the path and the other is set aside, or is removed if they are the same. The
+  /// target's own file always keeps its path.
+  private func moveItem(at source: String, to path: String, isVisible: Bool) throws(InstallerError) {
+    if try tree.hasForwardingLink(at: source, for: path) { return try tree.remove(source) }
+    if let names = try listEntriesToMerge(from: source, into: path, isVisible: isVisible) {
+      for name in names { try moveItem(at: source + "/" + name, to: path + "/" + name, isVisible: isVisible) }
       guard try tree.removeEmptyFolder(source) else {
         throw InstallerError(failedTo: "move", path: source, errno: .notEmpty)
       }
       return
     }
-    // Also for a name that is not UTF-8.
+    // This also fails for a name that is not UTF-8.
     guard let status = try tree.status(source) else {
       throw InstallerError(failedTo: "move", path: source, errno: .notUnderstood)
     }
-    let place: String = try makeWay(to: place(of: path, isShown), for: source)
-    if place != path, try tree.isSignpost(place, to: path) {
-      if status.kind == .directory { try tree.remove(place) }
-    } else if let other = try tree.status(place) {
-      let isWritten: Bool =
-        place == path
-        ? target?.paths.contains(path) != true
-        : written.contains(path) || NodePaths.ancestors(of: path).contains(where: written.contains)
-      if isWritten, try isSame(source, status, as: place, other) { return try tree.remove(source) }
-      let aside: String = try ReleaseTransaction.findSetAsidePath(for: place, in: tree)
-      guard isWritten, other.kind == status.kind, status.modified > other.modified else {
-        return try rename(source, to: aside)
+    let destination = try prepareDestination(destinationPath(for: path, isVisible: isVisible), for: source)
+    if destination != path, try tree.hasForwardingLink(at: destination, for: path) {
+      // Renaming replaces a link with a file, but not with a directory.
+      if status.kind == .directory { try tree.remove(destination) }
+    } else if let existing = try tree.status(destination) {
+      let isWritten = isWrittenFile(at: path, isOnHost: destination == path)
+      if isWritten, try tree.contentsEqual(at: source, status: status, andAt: destination, status: existing) {
+        return try tree.remove(source)
       }
-      try tree.rename(place, to: aside)
+      let setAsidePath = try ReleaseTransaction.findSetAsidePath(for: destination, in: tree)
+      guard isWritten, existing.kind == status.kind, status.modified > existing.modified else {
+        return try tree.moveAcrossFileSystems(source, to: setAsidePath)
+      }
+      try tree.rename(destination, to: setAsidePath)
     }
-    try rename(source, to: place)
-    written.insert(path)
+    try tree.moveAcrossFileSystems(source, to: destination)
+    writtenPaths.insert(path)
   }
 
-  private func isSame(
-    _ one: String, _ status: NodeStatus, as other: String, _ otherStatus: NodeStatus
-  ) throws(InstallerError) -> Bool {
-    guard status.kind == otherStatus.kind, status.size == otherStatus.size else { return false }
-    guard status.kind == .file else { return try tree.link(one) == tree.link(other) }
-    if (status.device, status.inode) == (otherStatus.device, otherStatus.inode) { return true }
-    let digests: FileDigestCache = FileDigestCache()
-    return try digests.digest(of: one, status: status, in: tree)
-      == digests.digest(of: other, status: otherStatus, in: tree)
+  // MARK: Destinations
+
+  /// Returns where the file of an installed path belongs: inside the target release, or else at that path on the host.
+  private func destinationPath(for path: String, isVisible: Bool) -> String {
+    guard let target else { return path }
+    let belongsInRelease =
+      isVisible
+      ? targetLinks.containsAncestor(of: path) : target.manifest.trees.contains { $0.encloses(path) }
+    return belongsInRelease ? NodePaths.stored(path, in: target.id) : path
   }
 
-  /// Creates the directories above a place. Returns another one if a file has the name of one of them.
-  private func makeWay(to place: String, for source: String) throws(InstallerError) -> String {
-    var folder: String = "."
-    for step in NodePaths.ancestors(of: place) {
-      folder = NodeTree.path(of: NodePaths.lastComponent(of: step), in: folder)
-      if let path = target?.path(ofStored: folder), try tree.isSignpost(folder, to: path) {
-        try tree.remove(folder)
-      }
-      while let status = try tree.status(folder), status.kind != .directory {
-        folder += ReleaseTransaction.setAsideSuffix
-      }
-      if try tree.makeMissingFolder(folder, mode: 0o755) { try tree.sync(NodePaths.parent(of: folder)) }
-    }
-    // A task may have opened the directory to a service, or closed it to others.
-    let isPlain = { (status: NodeStatus) -> Bool in status.owner == 0 && status.mode == 0o755 }
-    if let former = try tree.status(NodePaths.parent(of: source)), !isPlain(former),
-      try tree.status(folder).map(isPlain) == true
-    {
-      try tree.setOwnerAndMode(ofDirectory: folder, from: former)
-    }
-    return folder + "/" + NodePaths.lastComponent(of: place)
+  /// Returns whether the file that occupies an installed path was written on the node, rather than being the target's own.
+  private func isWrittenFile(at path: String, isOnHost: Bool) -> Bool {
+    if isOnHost { return target?.paths.contains(path) != true }
+    return writtenPaths.contains(path) || writtenPaths.containsAncestor(of: path)
   }
 
-  private func rename(_ source: String, to place: String) throws(InstallerError) {
-    do throws(InstallerError) { return try tree.rename(source, to: place) } catch {
-      guard error.errno == .otherDevice else { throw error }
+  /// Returns the path that a file had before it was set aside for one of the release's own.
+  ///
+  /// Returns `nil` if the file was not set aside, or if the target does not leave that path free.
+  private func findOriginalPath(
+    ofSetAside path: String, in release: InstalledRelease, isVisible: Bool
+  ) throws(InstallerError) -> String? {
+    let suffix = ReleaseTransaction.setAsideSuffix
+    let originalPath = String(path.dropLast(suffix.utf8.count))
+    guard path.hasSuffix(suffix), !originalPath.hasSuffix("/"),
+      try tree.status(NodePaths.stored(originalPath, in: release.id))?.kind == .file
+    else { return nil }
+    let destination = destinationPath(for: originalPath, isVisible: isVisible)
+    if try tree.find(destination) == nil { return originalPath }
+    return try tree.hasForwardingLink(at: destination, for: originalPath) ? originalPath : nil
+  }
+
+  /// Returns the names in `source` if both it and the destination of an installed path are directories, or else `nil`.
+  private func listEntriesToMerge(
+    from source: String, into path: String, isVisible: Bool
+  ) throws(InstallerError) -> [String]? {
+    guard try tree.status(source)?.kind == .directory,
+      try tree.hasDirectories(above: destinationPath(for: path + "/", isVisible: isVisible))
+    else { return nil }
+    return try tree.list(source)
+  }
+
+  /// Creates the directories above a destination, and returns the path to use for `source`.
+  ///
+  /// That path differs from the given one if a file has the name of one of the directories.
+  private func prepareDestination(_ destination: String, for source: String) throws(InstallerError) -> String
+  {
+    var directory = "."
+    for ancestor in NodePaths.ancestors(of: destination) {
+      directory = NodeTree.path(of: NodePaths.lastComponent(of: ancestor), in: directory)
+      if let path = target?.path(ofStored: directory) { try removeForwardingLink(at: directory, for: path) }
+      while let status = try tree.status(directory), status.kind != .directory {
+        directory += ReleaseTransaction.setAsideSuffix
+      }
+      if try tree.makeMissingFolder(directory, mode: 0o755) { try tree.sync(NodePaths.parent(of: directory)) }
     }
-    let fresh: String = NodePaths.hiddenSibling(of: place, kind: "new")
-    try tree.removeTree(fresh)
-    do throws(InstallerError) { try tree.copyTree(source, to: fresh) } catch {
-      try tree.removeTree(fresh)
-      throw error
-    }
-    try tree.syncAll(NodePaths.parent(of: place))
-    // A socket has no copy.
-    if try tree.status(fresh) != nil { try tree.rename(fresh, to: place) }
-    try tree.sync(NodePaths.parent(of: place))
-    try tree.removeTree(source)
+    try copyCustomPermissions(from: NodePaths.parent(of: source), to: directory)
+    return directory + "/" + NodePaths.lastComponent(of: destination)
+  }
+
+  /// Copies a directory's owner and mode, unless they are the default, to a directory that still has the default.
+  ///
+  /// A task may have opened the directory to a service, or closed it to others.
+  private func copyCustomPermissions(from source: String, to directory: String) throws(InstallerError) {
+    let isDefault = { (status: NodeStatus) in status.owner == 0 && status.mode == 0o755 }
+    guard let sourceStatus = try tree.status(source), !isDefault(sourceStatus),
+      let status = try tree.status(directory), isDefault(status)
+    else { return }
+    try tree.setOwnerAndMode(ofDirectory: directory, from: sourceStatus)
   }
 }

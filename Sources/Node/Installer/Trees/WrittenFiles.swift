@@ -2,33 +2,37 @@ internal import Bundles
 internal import Digests
 internal import InstallerCalls
 
-/// What tasks, services and operators have written into the trees of a release. Its links lead such files into its own
-/// directory, although they are the host's.
+/// The files that tasks, services and operators have added to the trees of a release.
+///
+/// They belong to the host, but the release's links have led them into the release's own directory.
 struct WrittenFiles {
-  let tree: NodeTree
-  let release: InstalledRelease
-  /// In order. A directory that the release lacks stands for all that is in it.
+  private let tree: NodeTree
+  private let release: InstalledRelease
+  /// The installed paths of the files, sorted within each tree. An added directory stands for all that is in it.
   private(set) var paths: [String] = []
-  /// Where a link only stands in for such a file; see `WrittenFileMove`.
-  private(set) var signposts: [String] = []
-  /// The trees of which nothing is known, because their lists are damaged.
+  /// The installed paths at which the release has only a forwarding link to such a file; see `WrittenFileMove`.
+  private(set) var forwardingLinks: [String] = []
+  /// The trees that could not be searched, because their file lists are damaged.
   private(set) var unlistedTrees: [String] = []
 
-  /// Python compiles these from the release's files. In another release, they would keep a removed package importable.
-  private static let derived: String = "__pycache__"
-
-  /// - Parameter other: May have a list that was damaged in this release.
+  /// Searches a release's trees for added files. If a file list is damaged, it tries the copy in `otherRelease`.
   init(
-    in tree: NodeTree, of release: InstalledRelease, borrowingListsFrom other: InstalledRelease? = nil
+    in tree: NodeTree, of release: InstalledRelease, borrowingListsFrom otherRelease: InstalledRelease? = nil
   ) throws(InstallerError) {
-    (self.tree, self.release) = (tree, release)
-    for row in release.manifest.trees {
-      var found: [String]? = try unlisted(in: row, by: release)
-      if found == nil, let other { found = try unlisted(in: row, by: other) }
-      if found == nil { unlistedTrees.append(row.path) }
-      for path in (found ?? []).sorted() {
-        if try tree.isSignpost(NodePaths.stored(path, in: release.id), to: path) {
-          signposts.append(path)
+    self.tree = tree
+    self.release = release
+    for entry in release.manifest.trees {
+      var addedPaths = try findAddedPaths(inTree: entry, usingListsOf: release)
+      if addedPaths == nil, let otherRelease {
+        addedPaths = try findAddedPaths(inTree: entry, usingListsOf: otherRelease)
+      }
+      guard let addedPaths else {
+        unlistedTrees.append(entry.path)
+        continue
+      }
+      for path in addedPaths.sorted() {
+        if try tree.hasForwardingLink(at: NodePaths.stored(path, in: release.id), for: path) {
+          forwardingLinks.append(path)
         } else {
           paths.append(path)
         }
@@ -36,70 +40,63 @@ struct WrittenFiles {
     }
   }
 
-  /// The names of the node's releases that have trees.
+  /// Returns the IDs of the node's releases that have trees, and so may contain written files.
   static func findReleasesWithTrees(in tree: NodeTree) throws(InstallerError) -> [String] {
     guard try tree.status(NodePaths.sets) != nil else { return [] }
-    var found: [String] = []
-    for id in try tree.list(NodePaths.sets)
-    where ReleaseTransaction.isReleaseDirectoryName(id) && !id.hasSuffix(".stage") {
-      let hasLists: Bool = try tree.status(NodePaths.lists(of: id)) != nil
-      if try hasLists ? true : tree.status(NodePaths.treeLinks(of: id)) != nil { found.append(id) }
+    var ids: [String] = []
+    for id in try tree.list(NodePaths.sets) {
+      guard ReleaseTransaction.isReleaseDirectoryName(id), !id.hasSuffix(".stage") else { continue }
+      if try tree.status(NodePaths.lists(of: id)) == nil, try tree.status(NodePaths.treeLinks(of: id)) == nil
+      {
+        continue
+      }
+      ids.append(id)
     }
-    return found
+    return ids
   }
 
-  /// `nil` if the lists are not intact, as a loss of power leaves them in a release that has never run.
-  private func unlisted(
-    in row: BundleManifest.File, by owner: InstalledRelease
+  /// Returns the installed paths of everything in a stored tree that is not the release's own.
+  ///
+  /// Returns `nil` if the file lists are damaged, as a power loss may leave them in a release that has never run.
+  private func findAddedPaths(
+    inTree manifestEntry: BundleManifest.File, usingListsOf listOwner: InstalledRelease
   ) throws(InstallerError) -> [String]? {
-    let folders: OpenFolders = OpenFolders(tree, below: NodePaths.stored(row.path, in: release.id))
-    // By directory: the names that nothing has accounted for yet.
-    var left: [String: Set<String>] = [:]
-    func strike(_ name: String, in folder: String) throws(InstallerError) {
-      if left[folder] == nil {
-        let names: [String]? = try folders.inFolder(folder) { inner throws(InstallerError) in
-          try inner.list(".")
-        }
-        left[folder] = Set(names ?? [])
-        if !folder.isEmpty {
-          try strike(NodePaths.lastComponent(of: folder), in: NodePaths.ancestors(of: folder).last ?? "")
-        }
-      }
-      left[folder]?.remove(name)
-    }
-    func list(_ digest: SHA256Digest) throws(InstallerError) -> [UInt8]? {
-      let bytes: [UInt8]? = try tree.read(NodePaths.list(digest, in: owner.id), limit: TreeList.indexLimit)
-      return bytes.map { SHA256.digest(of: $0) } == digest ? bytes : nil
-    }
-    try strike(Self.derived, in: "")
-    guard let index = try list(row.digest) else { return nil }
+    let root = manifestEntry.path
+    let directories = OpenFolders(tree, below: NodePaths.stored(root, in: release.id))
+    var unexpected = UnexpectedEntries(in: directories)
+    try unexpected.scanDirectory("")
+    guard let index = try readList(withDigest: manifestEntry.digest, of: listOwner) else { return nil }
     let parts: [SHA256Digest]
     do throws(BundleError) { parts = try TreeList.parts(in: index) } catch { return nil }
     for part in parts {
-      guard let bytes = try list(part) else { return nil }
+      guard let list = try readList(withDigest: part, of: listOwner) else { return nil }
       let entries: [TreeList.Entry]
-      do throws(BundleError) { entries = try TreeList.entries(in: bytes) } catch { return nil }
-      for entry in entries { try strike(entry.name, in: entry.folder) }
+      do throws(BundleError) { entries = try TreeList.entries(in: list) } catch { return nil }
+      for entry in entries { try unexpected.markExpected(name: entry.name, in: entry.folder) }
     }
-    let own: [String] = release.manifest.files.map { $0.path } + release.manifest.secrets.map { $0.path }
-    for path in own + release.generatedFiles.keys.sorted() where row.encloses(path) {
-      let inner: String = String(decoding: Array(path.utf8.dropFirst(row.path.utf8.count + 1)), as: UTF8.self)
-      try strike(NodePaths.lastComponent(of: inner), in: NodePaths.ancestors(of: inner).last ?? "")
+    let ownPaths = release.manifest.files.map { $0.path } + release.manifest.secrets.map { $0.path }
+    for path in ownPaths + release.generatedFiles.keys.sorted() where manifestEntry.encloses(path) {
+      let relativePath = String(decoding: Array(path.utf8.dropFirst(root.utf8.count + 1)), as: UTF8.self)
+      try unexpected.markExpected(path: relativePath)
     }
-    var found: [String] = []
-    for (folder, names) in left {
-      let above: String = folder.isEmpty ? row.path : row.path + "/" + folder
-      for name in names where name != Self.derived { found.append(above + "/" + name) }
-    }
-    return found
+    return unexpected.paths(below: root)
+  }
+
+  /// Returns a file list that a release stores, or `nil` if it is missing or does not match its digest.
+  private func readList(
+    withDigest digest: SHA256Digest, of owner: InstalledRelease
+  ) throws(InstallerError) -> [UInt8]? {
+    let path = NodePaths.list(digest, in: owner.id)
+    guard let bytes = try tree.read(path, limit: TreeList.indexLimit) else { return nil }
+    return SHA256.digest(of: bytes) == digest ? bytes : nil
   }
 }
 
 extension NodeTree {
-  /// Whether a place has a link to the file of this path, on the host or in a release.
-  func isSignpost(_ place: String, to path: String) throws(InstallerError) -> Bool {
-    guard let target = try link(place) else { return false }
-    return target == "/" + path || target == NodePaths.linkTarget(for: path)
-      || target.hasPrefix("/\(NodePaths.releases)/") && target.hasSuffix("/files/" + path)
+  /// Returns whether `linkPath` is a symbolic link to the file of an installed path, on the host or in any release.
+  func hasForwardingLink(at linkPath: String, for path: String) throws(InstallerError) -> Bool {
+    guard let target = try link(linkPath) else { return false }
+    if target == "/" + path || target == NodePaths.linkTarget(for: path) { return true }
+    return target.hasPrefix("/\(NodePaths.releases)/") && target.hasSuffix("/files/" + path)
   }
 }
