@@ -9,7 +9,7 @@ struct AbandonedData {
 
   private var tree: NodeTree { context.tree }
 
-  /// Logs a warning for each directory that a bundle would leave without a service. A manifest alone does not tell.
+  /// Logs a warning for each directory that a bundle would leave without a service. It skips a bundle with only a manifest.
   func warn(ifAbandonedBy incoming: IncomingBundle) throws(InstallerError) {
     guard old != nil, !incoming.bundle.isHead else { return }
     let texts = try incoming.readDirectoryDeclarations()
@@ -21,6 +21,7 @@ struct AbandonedData {
     warn(ifAbandonedBy: release.manifest) { release.readFile(at: $0, in: tree) }
   }
 
+  /// Logs a warning for each directory with data that the next release, whose files `readFile` reads, no longer uses.
   private func warn(ifAbandonedBy manifest: BundleManifest, readFile: (String) -> [UInt8]?) {
     guard let old else { return }
     let oldPaths = DataDirectory.dataPaths(of: old.manifest) { old.readFile(at: $0, in: tree) }

@@ -1,165 +1,168 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Knows which data directories imagegen has created, and for whom. Those follow their service's user; all others are the
-/// host's, and keep their owner and mode.
+/// The record of the data directories that imagegen manages, and of the user that each belongs to.
+///
+/// A managed directory changes its owner when its service changes its user. All others are the host's, and keep their
+/// owner and mode.
 struct DataDirectories {
+  /// The recorded owner of a directory that belongs to a dynamic user.
+  private static let dynamicOwner: String = "-"
+  /// The recorded owner of a directory whose change of owner has begun and may not have finished.
+  private static let uncertainOwner: String = "?"
+
   private let tree: NodeTree
-  /// The user that each one was last given to, by path.
-  private var users: [String: String]
-  private let isRecorded: Bool
-  /// Absolute paths of those that the operator has copied from where their service was.
-  private let adopted: [String]
+  /// The user that each managed directory was last given to, by path.
+  private var owners: [String: String]
+  private let hasStoredRecord: Bool
+  /// The absolute paths of the directories that the operator has copied from their service's previous host.
+  private let adoptedPaths: [String]
 
-  private static let dynamic: String = "-"
-  /// A change of owner has begun, and may not have ended.
-  private static let mixed: String = "?"
-
-  /// Earlier installers kept no record, and their releases have taken what they name.
+  /// Loads the record. Earlier installers kept none, so without one the directories that `active` took over count as managed.
   init(_ tree: NodeTree, active: InstalledRelease?, adopted: [String] = []) throws(InstallerError) {
-    (self.tree, self.adopted) = (tree, adopted)
-    let recorded: [String: String]? = try tree.readWordsByPath(in: NodePaths.dataDirectoryOwners)
-    (users, isRecorded) = (recorded ?? [:], recorded != nil)
-    guard recorded == nil, let active else { return }
+    let storedOwners = try tree.readWordsByPath(in: NodePaths.dataDirectoryOwners)
+    self.tree = tree
+    adoptedPaths = adopted
+    owners = storedOwners ?? [:]
+    hasStoredRecord = storedOwners != nil
+    guard !hasStoredRecord, let active else { return }
     for directory in active.dataDirectories(in: tree) where directory.isTaken {
-      users[directory.path] = directory.user ?? Self.dynamic
+      owners[directory.path] = directory.user ?? Self.dynamicOwner
     }
   }
 
-  /// Of all releases so far, in order.
-  var paths: [String] { users.keys.sorted() }
+  /// The sorted paths of the managed directories of all releases so far.
+  var paths: [String] { owners.keys.sorted() }
 
-  /// What is there, if it is data of the host that a release would give another owner or mode.
+  /// Returns a directory's status if it holds the host's data and the release would change its owner or mode.
   func statusIfEndangered(
     _ directory: DataDirectory, by manifest: BundleManifest, accounts: Accounts
   ) throws(InstallerError) -> NodeStatus? {
-    guard directory.isTaken, let status = try foreign(directory, manifest) else { return nil }
-    let owner: (user: UInt32, group: UInt32)? = directory.user.flatMap { accounts.owner(named: $0) }
-    let isSame: Bool = owner.map { $0 == (status.owner, status.group) } ?? false
-    return isSame && status.mode == directory.mode ?? status.mode ? nil : status
+    guard directory.isTaken, let status = try statusIfOwnedByHost(directory, of: manifest) else { return nil }
+    guard let user = directory.user, let owner = accounts.owner(named: user) else { return status }
+    let keepsOwner = owner.user == status.owner && owner.group == status.group
+    let keepsMode = directory.mode == nil || directory.mode == status.mode
+    return keepsOwner && keepsMode ? nil : status
   }
 
-  /// `nil` for a directory that is imagegen's or is about to be.
-  private func foreign(
-    _ directory: DataDirectory, _ manifest: BundleManifest
-  ) throws(InstallerError) -> NodeStatus? {
-    guard users[directory.path] == nil, !adopted.contains("/" + directory.path),
-      let place = try tree.resolved(directory.path),
-      let status = try tree.status(place), status.kind == .directory
-    else { return nil }
-    guard directory.isTaken else { return status }
-    // Only a dynamic user's data is there, and the profile's own volumes may outlive an installation.
-    let isOwn: Bool =
-      place == NodePaths.privateState(for: directory.path)
-      || manifest.mounts.contains { $0.path != "/" && ("/" + place + "/").hasPrefix($0.path + "/") }
-    if isOwn { return nil }
-    if try isOnlyLinks(directory.path) { return nil }
-    return try tree.list(place).allSatisfy { $0 == "lost+found" } ? nil : status
-  }
-
-  /// Whether it has nothing but systemd's links to a dynamic user's directories further inside.
-  private func isOnlyLinks(_ path: String) throws(InstallerError) -> Bool {
-    guard path.hasPrefix("var/lib/"), try tree.find(path)?.kind == .directory else { return false }
-    let entries: [String] = try tree.list(path).map { path + "/" + $0 }
-    for entry in entries where try !isPrivateLink(entry) {
-      guard try isOnlyLinks(entry) else { return false }
-    }
-    return !entries.isEmpty
-  }
-
-  private func isPrivateLink(_ path: String) throws(InstallerError) -> Bool {
-    try tree.find(path) != nil
-      ? try tree.link(path)?.hasSuffix("private/" + path.dropFirst(8)) == true : false
-  }
-
-  /// systemd cannot link a dynamic user's directory where the links of a former one, above or below it, are in the way.
-  private func clearWay(to path: String, among all: [DataDirectory]) throws(InstallerError) {
-    for above in NodePaths.ancestors(of: path) where !all.contains(where: { $0.path == above }) {
-      if try isPrivateLink(above) { try tree.remove(above) }
-    }
-    if try isOnlyLinks(path) { try tree.removeTree(path) }
-  }
-
-  /// Before anything creates the directories of a release that the rules have let pass.
+  /// Records a release's directories as managed, except those that remain the host's.
+  ///
+  /// Call this after the release has passed its checks, and before anything creates the directories.
   mutating func claim(
     _ directories: [DataDirectory], of manifest: BundleManifest, accounts: Accounts
   ) throws(InstallerError) {
-    let before: [String: String] = users
-    for directory in directories
-    where users[directory.path] == nil && directory.hasOwner {
+    let previousOwners = owners
+    for directory in directories where owners[directory.path] == nil && directory.hasOwner {
       if try tree.resolved(directory.path) == nil {
-        users[directory.path] = directory.user ?? Self.dynamic
+        owners[directory.path] = directory.user ?? Self.dynamicOwner
         continue
       }
-      let (found, waived) = (
-        try foreign(directory, manifest), try statusIfEndangered(directory, by: manifest, accounts: accounts)
-      )
-      if found == nil || waived != nil { users[directory.path] = Self.mixed }
+      let isOwnedByHost = try statusIfOwnedByHost(directory, of: manifest) != nil
+      // Endangered data gets this far only if the operator has skipped the rule that protects it.
+      let isWaived = try statusIfEndangered(directory, by: manifest, accounts: accounts) != nil
+      if !isOwnedByHost || isWaived { owners[directory.path] = Self.uncertainOwner }
     }
-    guard users != before || !isRecorded && !(users.isEmpty && directories.isEmpty) else { return }
-    try tree.writeRecord(users, in: NodePaths.dataDirectoryOwners)
+    let needsFirstRecord = !hasStoredRecord && !(owners.isEmpty && directories.isEmpty)
+    guard owners != previousOwners || needsFirstRecord else { return }
+    try tree.writeRecord(owners, in: NodePaths.dataDirectoryOwners)
   }
 
-  /// Gives imagegen's directories to the users that the active release names. systemd does not do that for those of
-  /// tmpfiles.d, or for one that it has mapped for a dynamic user.
+  /// Gives the managed directories to the users that the release names.
+  ///
+  /// systemd does not do that for directories of tmpfiles.d(5), or for one that it has mapped for a dynamic user.
   mutating func updateOwners(
     for release: InstalledRelease, using manager: ServiceManager, isRollback: Bool
   ) throws(InstallerError) {
-    guard isRecorded else { return }
-    let all: [DataDirectory] = release.dataDirectories(in: tree)
-    for directory in all where directory.hasOwner {
-      let named: String? = directory.user ?? directory.ownerUnit.flatMap(manager.user)
-      if named == nil, let unit = directory.ownerUnit {
+    guard hasStoredRecord else { return }
+    let directories = release.dataDirectories(in: tree)
+    for directory in directories where directory.hasOwner {
+      let user = directory.user ?? directory.ownerUnit.flatMap(manager.user)
+      if user == nil, let unit = directory.ownerUnit {
         if isRollback { continue }
-        throw InstallerError(
-          .manager, "systemd does not say which user \(unit) runs as", unit: unit)
+        throw InstallerError(.manager, "systemd does not say which user \(unit) runs as", unit: unit)
       }
-      if named == nil {
-        _ = ignoringIOErrors { () throws(InstallerError) in try clearWay(to: directory.path, among: all) }
+      if user == nil {
+        _ = ignoringIOErrors { () throws(InstallerError) in
+          try DynamicUserLinks(tree: tree).removeLinks(obstructing: directory.path, keeping: directories)
+        }
       }
-      let user: String = named ?? Self.dynamic
-      guard let known = users[directory.path], known != user else { continue }
-      // A unit that starts as root may run its daemon as the account that owns the adopted files.
-      if known == Self.mixed, user == "root", directory.ownerUnit != nil { continue }
+      let owner = user ?? Self.dynamicOwner
+      guard needsTransfer(directory, to: owner) else { continue }
       do throws(InstallerError) {
-        // A full disk must not stand in the way back.
-        do throws(InstallerError) { try record(Self.mixed, directory) } catch {
-          if !isRollback { throw error }
-        }
-        if let user = named, let status = try give(directory, to: user, release, manager),
-          status != 0
-        {
-          throw InstallerError(
-            failedTo: "give \(user) the files in", path: directory.path, errno: .notPermitted)
-        }
+        try recordStartOfTransfer(of: directory, isRollback: isRollback)
+        if let user { try transferFiles(in: directory, to: user, release: release, using: manager) }
       } catch {
         throw InstallerError(.rolledBack, error.message, unit: directory.unit)
       }
-      _ = ignoringIOErrors { () throws(InstallerError) in try record(user, directory) }
+      _ = ignoringIOErrors { () throws(InstallerError) in try recordOwner(owner, of: directory) }
     }
   }
 
-  private mutating func record(_ user: String, _ directory: DataDirectory) throws(InstallerError) {
-    users[directory.path] = user
-    try tree.writeRecord(users, in: NodePaths.dataDirectoryOwners)
-  }
-
-  /// The status of chown(1), which changes the directory itself last; `nil` if there is nothing to do.
-  private func give(
-    _ directory: DataDirectory, to user: String, _ release: InstalledRelease, _ manager: ServiceManager
-  ) throws(InstallerError) -> Int32? {
-    guard let place = try tree.resolved(directory.path), let status = try tree.status(place),
-      let owner = try Accounts(tree).owner(named: user), owner.user != status.owner
+  /// Returns the status of a directory that belongs to the host, or `nil` if it is missing, managed, or free to be claimed.
+  private func statusIfOwnedByHost(
+    _ directory: DataDirectory, of manifest: BundleManifest
+  ) throws(InstallerError) -> NodeStatus? {
+    guard owners[directory.path] == nil, !adoptedPaths.contains("/" + directory.path),
+      let resolvedPath = try tree.resolved(directory.path),
+      let status = try tree.status(resolvedPath), status.kind == .directory
     else { return nil }
-    // The old process would go on creating files.
-    if let unit = directory.unit {
-      manager.stopRemovedUnits([unit], extraSeconds: release.units.filter { $0.name == unit }.stopSeconds)
+    guard directory.isTaken else { return status }
+    // systemd's private directory holds only the data of dynamic users.
+    if resolvedPath == NodePaths.privateState(for: directory.path) { return nil }
+    // The profile's own volumes may outlive an installation.
+    let isOnProfileVolume = manifest.mounts.contains { mount in
+      mount.path != "/" && ("/" + resolvedPath + "/").hasPrefix(mount.path + "/")
     }
-    // Several accounts may write to a directory that is not one unit's.
-    let chosen: [String] = directory.unit == nil ? ["--from=\(status.owner)"] : []
-    return tree.calls.run(
-      ["chown", "-R", "-P", "-h"] + chosen + ["\(owner.user):\(owner.group)", "/" + place], input: [],
-      outputLimit: 0, milliseconds: 3_600_000
-    ).status
+    if isOnProfileVolume { return nil }
+    if try DynamicUserLinks(tree: tree).hasOnlyLinks(in: directory.path) { return nil }
+    let isEmpty = try tree.list(resolvedPath).allSatisfy { $0 == "lost+found" }
+    return isEmpty ? nil : status
+  }
+
+  /// Returns whether a directory is managed and has yet to be given to the owner.
+  private func needsTransfer(_ directory: DataDirectory, to owner: String) -> Bool {
+    guard let recordedOwner = owners[directory.path], recordedOwner != owner else { return false }
+    // A unit that starts as root may run its daemon as the account that owns the adopted files.
+    return !(recordedOwner == Self.uncertainOwner && owner == "root" && directory.ownerUnit != nil)
+  }
+
+  /// Records a directory's owner as uncertain. A rollback ignores a failure, because a full disk must not stop it.
+  private mutating func recordStartOfTransfer(
+    of directory: DataDirectory, isRollback: Bool
+  ) throws(InstallerError) {
+    do throws(InstallerError) {
+      try recordOwner(Self.uncertainOwner, of: directory)
+    } catch {
+      if !isRollback { throw error }
+    }
+  }
+
+  /// Sets a directory's owner in the record, and writes the record to the disk.
+  private mutating func recordOwner(_ owner: String, of directory: DataDirectory) throws(InstallerError) {
+    owners[directory.path] = owner
+    try tree.writeRecord(owners, in: NodePaths.dataDirectoryOwners)
+  }
+
+  /// Stops a directory's unit, and gives the directory and its files to a user.
+  ///
+  /// It does nothing if the user already owns the directory itself, which chown(1) changes last.
+  private func transferFiles(
+    in directory: DataDirectory, to user: String, release: InstalledRelease, using manager: ServiceManager
+  ) throws(InstallerError) {
+    guard let resolvedPath = try tree.resolved(directory.path), let status = try tree.status(resolvedPath),
+      let owner = try Accounts(tree).owner(named: user), owner.user != status.owner
+    else { return }
+    var command = ["chown", "-R", "-P", "-h"]
+    if let unit = directory.unit {
+      // The old process would keep creating files.
+      manager.stopRemovedUnits([unit], extraSeconds: release.units.filter { $0.name == unit }.stopSeconds)
+    } else {
+      // Several accounts may write to a directory that does not belong to a single unit.
+      command.append("--from=\(status.owner)")
+    }
+    command += ["\(owner.user):\(owner.group)", "/" + resolvedPath]
+    guard tree.calls.run(command, input: [], outputLimit: 0, milliseconds: 3_600_000).status == 0 else {
+      throw InstallerError(failedTo: "give \(user) the files in", path: directory.path, errno: .notPermitted)
+    }
   }
 }

@@ -13,6 +13,7 @@ struct DataRequirements {
   private var options: InstallOptions { incoming.options }
   private var restorable: [RestorableData] { incoming.bundle.manifest.host.restorable }
 
+  /// Returns the error for directories or databases that the node lacks.
   static func missingDataError(for names: [String]) -> InstallerError {
     InstallerError(
       rule: .lackingData,
@@ -108,6 +109,7 @@ struct DataRequirements {
     data.unit == nil && options.directoriesToSetAside.contains(data.name)
   }
 
+  /// Returns the error for existing files, or a running database, in the way of a restore.
   private static func occupiedError(for data: RestorableData) -> InstallerError {
     let cause = data.unit == nil ? "it has files that no restore has put there" : "this database runs already"
     let fix =

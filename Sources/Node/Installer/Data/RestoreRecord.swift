@@ -1,107 +1,109 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Knows how far a node is with the data that `restore` tasks keep.
+/// The record of how far the restore of each directory and database has come on this node.
 struct RestoreRecord {
-  typealias Data = BundleManifest.RestorableData
+  typealias RestorableData = BundleManifest.RestorableData
 
   enum State: String {
-    /// A restore was ordered, and has not succeeded. Whatever is there has never been served.
+    /// A restore was ordered and has not succeeded. No service has used the files that are there.
     case restoring
-    /// A directory that a restore has filled, or has left empty as it was in the backup.
+    /// A restore has filled the directory, or has left it empty as it was in the backup.
     case restored
-    /// A database that was restored or has started. Nothing else on the node tells that from a new one.
+    /// The database was restored or has started. Nothing else on the node distinguishes it from a new one.
     case present
   }
 
   private let tree: NodeTree
-  /// By `Data.name`.
-  private var states: [String: State] = [:]
+  private var statesByName: [String: State] = [:]
 
+  /// Loads the record, which is empty if the node has none.
   init(_ tree: NodeTree) throws(InstallerError) {
     self.tree = tree
     guard try tree.find(NodePaths.restores) != nil else { return }
-    for (name, word) in try tree.readWordsByPath(in: NodePaths.restores) ?? [:] {
-      guard let state = State(rawValue: word) else {
+    for (name, rawState) in try tree.readWordsByPath(in: NodePaths.restores) ?? [:] {
+      guard let state = State(rawValue: rawState) else {
         throw InstallerError(failedTo: "understand", path: NodePaths.restores, errno: .notUnderstood)
       }
-      states[name] = state
+      statesByName[name] = state
     }
   }
 
-  func contains(_ data: Data) -> Bool { states[data.name] != nil }
+  /// Returns whether any state is recorded for the data.
+  func contains(_ data: RestorableData) -> Bool { statesByName[data.name] != nil }
 
-  /// What a release would use half restored, even if it no longer has the task.
-  func unfinishedRestores(for manifest: BundleManifest, readFile text: (String) -> [UInt8]?) -> [Data] {
-    guard states.values.contains(.restoring) else { return [] }
-    let used: [Data] =
-      manifest.host.restorable + DataDirectory.paths(of: manifest, text: text).map { Data(directory: $0) }
-      + manifest.units.flatMap { $0.startedNames }.map { Data(database: $0, directories: []) }
-    var seen: Set<String> = []
-    return used.filter { states[$0.name] == .restoring && seen.insert($0.name).inserted }
+  /// Returns the data that a release uses and whose restore has not finished, even if the release has no task to restore it.
+  ///
+  /// `readFile` returns the content of the release's file at a path.
+  func unfinishedRestores(for manifest: BundleManifest, readFile: (String) -> [UInt8]?) -> [RestorableData] {
+    guard statesByName.values.contains(.restoring) else { return [] }
+    let directories = DataDirectory.paths(of: manifest, text: readFile).map { RestorableData(directory: $0) }
+    let units = manifest.units.flatMap { $0.startedNames }
+    let databases = units.map { RestorableData(database: $0, directories: []) }
+    var seenNames: Set<String> = []
+    return (manifest.host.restorable + directories + databases).filter { data in
+      statesByName[data.name] == .restoring && seenNames.insert(data.name).inserted
+    }
   }
 
-  func unfinishedRestores(for release: InstalledRelease) -> [Data] {
+  /// Returns the data that an installed release uses and whose restore has not finished.
+  func unfinishedRestores(for release: InstalledRelease) -> [RestorableData] {
     unfinishedRestores(for: release.manifest) { release.readFile(at: $0, in: tree) }
   }
 
-  /// The data of a release that the node does not have.
+  /// Returns the data of a release that is absent from the node or only partly restored.
   ///
-  /// - Parameter known: Names of the directories and units that have been in use on the node.
+  /// The directories and units in `namesInUse` have been in use on the node, so they do not count as absent.
   func findMissingData(
-    for manifest: BundleManifest, namesInUse known: [String], readFile text: (String) -> [UInt8]?
-  ) throws(InstallerError) -> [Data] {
-    var found: [Data] = unfinishedRestores(for: manifest, readFile: text)
-    for data in manifest.host.restorable where states[data.name] != .restoring && !known.contains(data.name) {
-      var isThere: Bool = states[data.name] == .present
-      for path in data.directories where !isThere {
-        guard let place = try tree.resolveDataDirectory(path) else { continue }
-        isThere = states[data.name] == .restored ? true : try tree.hasFile(at: place)
-      }
-      if !isThere { found.append(data) }
+    for manifest: BundleManifest, namesInUse: [String], readFile: (String) -> [UInt8]?
+  ) throws(InstallerError) -> [RestorableData] {
+    var missing = unfinishedRestores(for: manifest, readFile: readFile)
+    for data in manifest.host.restorable
+    where statesByName[data.name] != .restoring && !namesInUse.contains(data.name) {
+      if try !isOnNode(data) { missing.append(data) }
     }
-    return found
+    return missing
   }
 
-  mutating func setState(of data: [Data], to state: (Data) -> State?) throws(InstallerError) {
-    guard data.contains(where: { states[$0.name] != state($0) }) else { return }
-    for one in data { states[one.name] = state(one) }
-    try write()
+  /// Sets the state of each item to the closure's result, where `nil` forgets the item, and saves any change.
+  mutating func setState(
+    of data: [RestorableData], to newState: (RestorableData) -> State?
+  ) throws(InstallerError) {
+    guard data.contains(where: { statesByName[$0.name] != newState($0) }) else { return }
+    for item in data { statesByName[item.name] = newState(item) }
+    try save()
   }
 
-  /// Before a switch, after which they may serve.
+  /// Records a release's databases as present unless they have a state. Call this before the switch that lets them serve.
   mutating func markDatabasesPresent(of manifest: BundleManifest) throws(InstallerError) {
-    try setState(of: manifest.host.restorable.filter { $0.unit != nil && states[$0.name] == nil }) { _ in
-      .present
-    }
+    let databases = manifest.host.restorable.filter { $0.unit != nil && !contains($0) }
+    try setState(of: databases) { _ in .present }
   }
 
-  /// The data stays when imagegen leaves, and so does what its files cannot tell.
+  /// Drops the restored directories from the record when imagegen leaves the host.
+  ///
+  /// The other states stay with the data, because its files do not reveal them.
   mutating func forgetRestoredDirectories() throws(InstallerError) {
-    guard !states.isEmpty else { return }
-    states = states.filter { $0.value != .restored }
-    try write()
+    guard !statesByName.isEmpty else { return }
+    statesByName = statesByName.filter { $0.value != .restored }
+    try save()
   }
 
-  private func write() throws(InstallerError) {
-    guard !states.isEmpty else { return try tree.remove(NodePaths.restores) }
-    try tree.writeRecord(states.mapValues { $0.rawValue }, in: NodePaths.restores)
-  }
-}
-
-extension NodeTree {
-  /// Where a data directory really is. That of a dynamic user may be there before its link is.
-  func resolveDataDirectory(_ path: String) throws(InstallerError) -> String? {
-    if let place = try resolved(path) { return place }
-    guard let hidden = NodePaths.privateState(for: path) else { return nil }
-    return try resolved(hidden)
-  }
-
-  /// Directories and links are no data: a release makes both by itself.
-  func hasFile(at place: String) throws(InstallerError) -> Bool {
-    guard let kind = try status(place)?.kind else { return false }
-    guard kind == .directory else { return kind == .file }
-    for name in try list(place) where try hasFile(at: place + "/" + name) { return true }
+  /// Returns whether data is recorded as present, or has an existing directory that was restored or contains a file.
+  private func isOnNode(_ data: RestorableData) throws(InstallerError) -> Bool {
+    let state = statesByName[data.name]
+    if state == .present { return true }
+    for path in data.directories {
+      guard let directory = try tree.resolveDataDirectory(path) else { continue }
+      if state == .restored { return true }
+      if try tree.hasFile(at: directory) { return true }
+    }
     return false
+  }
+
+  /// Writes the record to the disk, or deletes its file if it is empty.
+  private func save() throws(InstallerError) {
+    guard !statesByName.isEmpty else { return try tree.remove(NodePaths.restores) }
+    try tree.writeRecord(statesByName.mapValues { $0.rawValue }, in: NodePaths.restores)
   }
 }

@@ -16,6 +16,7 @@ struct RestoreScript {
     }
   }
 
+  /// Creates the directories that the data is to be restored into.
   func createDirectories(of data: [RestorableData]) throws(InstallerError) {
     _ = try run("create", onDirectoriesOf: data)
   }
@@ -61,7 +62,7 @@ struct RestoreScript {
     let result = context.tree.calls.run(
       ["sh", "-c", Resource.restoreData, "restore-data", action, path] + arguments, input: [],
       outputLimit: 1 << 16, milliseconds: 3_600_000)
-    let lines = result.output.split(separator: ASCII.newline).map { String(decoding: $0, as: UTF8.self) }
+    let lines = result.outputLines
     guard result.status == 0 else {
       throw InstallerError(
         .layout, lines.last ?? "`\(action)` exited with status \(result.status)", subject: path)

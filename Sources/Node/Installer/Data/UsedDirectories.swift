@@ -19,8 +19,9 @@ struct UsedDirectories {
     return try inode(of: path) == recorded
   }
 
+  /// Returns the inode number of a data directory as text, or `nil` if it is missing.
   private func inode(of path: String) throws(InstallerError) -> String? {
-    guard let place = try tree.resolveDataDirectory(path) else { return nil }
-    return try tree.status(place).map { "\($0.inode)" }
+    guard let directory = try tree.resolveDataDirectory(path) else { return nil }
+    return try tree.status(directory).map { "\($0.inode)" }
   }
 }

@@ -30,6 +30,7 @@ struct Departure {
       help: "finish it with imagegen's `\(command)`, or with `imagegen-install \(command)` on the node")
   }
 
+  /// Saves the progress on the node, so that an interrupted departure can resume.
   func write(to tree: NodeTree) throws(InstallerError) {
     try tree.writeRecord(
       [kind.rawValue, hasRemovedRenderedFiles ? "cleared" : "begun"] + loginFiles, in: DeparturePlan.marker)

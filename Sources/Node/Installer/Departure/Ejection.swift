@@ -1,120 +1,168 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Leaves the services of a release to their host, with plain files that need neither the installer nor the release.
+/// Hands a release's services over to their host, with plain files that need neither the installer nor the release.
 struct Ejection {
+  private typealias HostChanges = BundleManifest.HostChanges
+
   let activation: Activation
   let release: InstalledRelease
 
-  private typealias Host = BundleManifest.HostChanges
   private var context: InstallerContext { activation.context }
   private var tree: NodeTree { context.tree }
+  private var manager: ServiceManager { context.serviceManager }
   private var manifest: BundleManifest { release.manifest }
 
+  /// The text that follows the key of a unit's setting if its value is a path in the active release.
+  private static var releasePathAssignment: [UInt8] { Array(("=/" + BundleManifest.activeFiles).utf8) }
+
   /// The units of the first boot, which run the installer.
-  private var steps: [String] { manifest.units.filter { $0.role == .step }.map { $0.name } }
+  private var firstBootUnits: [String] { manifest.units.filter { $0.role == .step }.map { $0.name } }
 
-  /// What only the installer or a rollout has a use for.
-  private var dropped: Set<String> {
-    let units: [String] = steps.map { NodePaths.unitDirectory + $0 }
-    let fixed: [String] =
-      units + manifest.host.madeFiles.map { FileRecipe.path(of: $0) } + Host.upgradeHolds + [
-        FirstBootPlan.path
-      ]
-    return release.paths.filter { path in
-      fixed.contains(path) || NodePaths.parent(of: path) == Host.taskStamps
-        || release.enablingLinks[path].map { units.contains(String($0.dropFirst())) } == true
-    }
-  }
-
-  /// Daemons whose program comes with other files. They have resolved its link, and look for those in the release.
-  private var restarts: [String] {
-    let table: UnitTable = UnitTable(manifest.units)
-    let texts: [BundleManifest.File] = manifest.files.filter { $0.fileClass != .environment }
-    var files: [String] = []
-    for program in manifest.files where program.fileClass == .program {
-      let folder: String = NodePaths.parent(of: program.path) + "/"
-      guard texts.contains(where: { $0.path != program.path && $0.path.hasPrefix(folder) }) else { continue }
-      files += manifest.namesReaders ? table.readers(of: program.path) : manifest.units.map { $0.name }
-    }
-    files += manifest.trees.flatMap { table.readers(of: $0.path) }
-    files += manifest.units.map { $0.name }.filter { name in
-      ByteMatcher.contains(
-        release.readFile(at: NodePaths.unitDirectory + name, in: tree) ?? [], subsequence: Self.activeFiles)
-    }
-    let daemons: [ReleaseUnit] = release.units.filter { $0.role == .daemon }
-    let reached: [String] = table.effect(
-      on: files.filter { file in daemons.contains { $0.definition.name == file } }
-    ).restarts
-    return release.units.filter { unit in
-      reached.contains(unit.name) && unit.role != .step
-        && (!context.options.managesUnits || context.serviceManager.state(of: unit.name) != "inactive")
-    }.names
-  }
-
-  private static var activeFiles: [UInt8] { Array(("=/" + BundleManifest.activeFiles).utf8) }
-
+  /// The changes that the ejection would make.
   var plan: DeparturePlan {
-    var plan: DeparturePlan = DeparturePlan()
-    plan.restarts = restarts
-    plan.endsUpgradeHolds = Host.upgradeHolds.contains(where: release.paths.contains)
+    var plan = DeparturePlan()
+    plan.restarts = findUnitsToRestart()
+    plan.endsUpgradeHolds = HostChanges.upgradeHolds.contains(where: release.paths.contains)
     return plan
   }
 
-  /// Returns why a service does not run again. It has its plain files then, so the ejection ends all the same.
+  /// Replaces the release's links with plain files, restarts the affected units, and removes what only imagegen uses.
+  ///
+  /// If a service does not restart, its error is returned, not thrown: it has its plain files, so the ejection can finish.
   func run(_ departure: Departure) throws(InstallerError) -> InstallerError? {
-    let dropped: Set<String> = dropped
+    let droppedPaths = installerOnlyPaths()
     try departure.write(to: tree)
-    let plain: PlainFiles = PlainFiles(tree: tree, release: release)
     try HostsFile(tree: tree).update(for: release)
-    for path in release.linkedFiles where !dropped.contains(path) {
-      let text: [UInt8]? =
-        path.hasPrefix(NodePaths.unitDirectory) ? release.readFile(at: path, in: tree) : nil
-      try plain.replaceLink(at: path, content: text.map(independent))
+    try replaceLinksWithFiles(except: droppedPaths)
+    guard context.options.managesUnits else {
+      try removeLinks(at: droppedPaths)
+      return nil
     }
-    var failure: InstallerError?
-    if context.options.managesUnits {
-      // Units that were stopped by an interrupted run are still announced.
-      context.unsettledUnits.add(restarts: restarts)
-      do throws(InstallerError) { try activation.switchUnits(from: release, to: release) } catch {
-        failure = error
-      }
-      if !steps.isEmpty { context.serviceManager.stopRemovedUnits(steps, extraSeconds: 0) }
-    }
-    let links: [String: String] = release.links
-    for path in dropped.sorted() where try tree.hasDirectories(above: path) {
-      if try tree.link(path) == links[path] { try tree.remove(path) }
-    }
-    guard context.options.managesUnits else { return nil }
-    for step in steps where context.serviceManager.state(of: step) == "failed" {
-      context.serviceManager.attempt(["reset-failed", step])
-    }
-    do throws(InstallerError) { try context.serviceManager.run(["daemon-reload"]) } catch {
-      throw InstallerError(.manager, error.message)
-    }
-    return failure
+    let restartError = restartUnits()
+    if !firstBootUnits.isEmpty { manager.stopRemovedUnits(firstBootUnits, extraSeconds: 0) }
+    try removeLinks(at: droppedPaths)
+    try unloadFirstBootUnits()
+    return restartError
   }
 
-  /// A unit without the lines that need the installer, and with plain paths.
-  private func independent(_ text: [UInt8]) -> [UInt8] {
+  // MARK: Files
+
+  /// Returns the release's paths that only the installer or a rollout uses.
+  private func installerOnlyPaths() -> Set<String> {
+    let unitPaths = firstBootUnits.map { NodePaths.unitDirectory + $0 }
+    let recipePaths = manifest.host.madeFiles.map { FileRecipe.path(of: $0) }
+    let knownPaths = unitPaths + recipePaths + HostChanges.upgradeHolds + [FirstBootPlan.path]
+    return release.paths.filter { path in
+      if knownPaths.contains(path) || NodePaths.parent(of: path) == HostChanges.taskStamps { return true }
+      guard let target = release.enablingLinks[path] else { return false }
+      return unitPaths.contains(String(target.dropFirst()))
+    }
+  }
+
+  /// Replaces the release's links with copies of its files, and rewrites unit files to work without the installer.
+  private func replaceLinksWithFiles(except droppedPaths: Set<String>) throws(InstallerError) {
+    let files = PlainFiles(tree: tree, release: release)
+    for path in release.linkedFiles where !droppedPaths.contains(path) {
+      let unitText = path.hasPrefix(NodePaths.unitDirectory) ? release.readFile(at: path, in: tree) : nil
+      try files.replaceLink(at: path, content: unitText.map(makeStandaloneUnit))
+    }
+  }
+
+  /// Removes the links at the given paths, provided that they are still the release's.
+  private func removeLinks(at paths: Set<String>) throws(InstallerError) {
+    let targets = release.links
+    for path in paths.sorted() where try tree.hasDirectories(above: path) {
+      if try tree.link(path) == targets[path] { try tree.remove(path) }
+    }
+  }
+
+  /// Returns a unit's text without the lines that need the installer, and with plain paths for those into the release.
+  private func makeStandaloneUnit(from text: [UInt8]) -> [UInt8] {
     var lines: [[UInt8]] = []
-    let steps: [String] = steps
-    for line in text.split(separator: 10, omittingEmptySubsequences: false).map({ Array($0) }) {
-      guard let (key, value) = UnitText.assignments(line).first, line.last != 92 else {
+    for slice in text.split(separator: ASCII.newline, omittingEmptySubsequences: false) {
+      let line = Array(slice)
+      guard let (key, value) = UnitText.assignments(line).first, line.last != UInt8(ascii: "\\") else {
         lines.append(line)
         continue
       }
-      let words: [String] = UnitText.values(of: key, in: line)
-      let isFill: Bool =
-        key == "ExecStartPre" && value.hasPrefix("+") && words.count > 2 && words[1] == "fill"
-        && !manifest.host.madeFiles.isEmpty
-      if isFill || ["Requires", "Wants", "After"].contains(key) && steps.contains(value) { continue }
-      if key == "ExecStartPost", ByteMatcher.contains(line, subsequence: Array(Host.goodRuns.utf8)) {
-        continue
-      }
-      let prefix: [UInt8] = Array(key.utf8) + Self.activeFiles
-      lines.append(line.starts(with: prefix) ? Array(key.utf8) + [61] + line.dropFirst(prefix.count) : line)
+      if needsInstaller(line, key: key, value: value) { continue }
+      let prefix = Array(key.utf8) + Self.releasePathAssignment
+      lines.append(line.starts(with: prefix) ? Array((key + "=").utf8) + line.dropFirst(prefix.count) : line)
     }
-    return Array(lines.joined(separator: [10]))
+    return Array(lines.joined(separator: [ASCII.newline]))
+  }
+
+  /// Returns whether a unit's line runs the installer's `fill`, depends on a first-boot unit, or records a task's success.
+  private func needsInstaller(_ line: [UInt8], key: String, value: String) -> Bool {
+    if key == "ExecStartPre" {
+      let command = UnitText.values(of: key, in: line)
+      return value.hasPrefix("+") && command.count > 2 && command[1] == "fill"
+        && !manifest.host.madeFiles.isEmpty
+    }
+    if key == "ExecStartPost" {
+      return ByteMatcher.contains(line, subsequence: Array(HostChanges.goodRuns.utf8))
+    }
+    return ["Requires", "Wants", "After"].contains(key) && firstBootUnits.contains(value)
+  }
+
+  // MARK: Units
+
+  /// Returns the daemons that may use paths inside the release, and the units that restart with them, unless inactive.
+  private func findUnitsToRestart() -> [String] {
+    let table = UnitTable(manifest.units)
+    let daemons = release.units.filter { $0.role == .daemon }
+    let affectedDaemons = findUnitsUsingReleasePaths(in: table).filter { name in
+      daemons.contains { $0.definition.name == name }
+    }
+    let restarts = table.effect(on: affectedDaemons).restarts
+    return release.units.filter { unit in
+      guard restarts.contains(unit.name), unit.role != .step else { return false }
+      return !context.options.managesUnits || manager.state(of: unit.name) != "inactive"
+    }.names
+  }
+
+  /// Returns the units that read a tree, name a path in the release, or run a program that comes with other files.
+  ///
+  /// Such a program has resolved its link, and looks for those files in the release's directory.
+  private func findUnitsUsingReleasePaths(in table: UnitTable) -> [String] {
+    let allUnits = manifest.units.map { $0.name }
+    let files = manifest.files.filter { $0.fileClass != .environment }
+    var units: [String] = []
+    for program in manifest.files where program.fileClass == .program {
+      let directory = NodePaths.parent(of: program.path) + "/"
+      let hasOtherFiles = files.contains { $0.path != program.path && $0.path.hasPrefix(directory) }
+      if hasOtherFiles { units += manifest.namesReaders ? table.readers(of: program.path) : allUnits }
+    }
+    units += manifest.trees.flatMap { table.readers(of: $0.path) }
+    units += allUnits.filter { name in
+      let text = release.readFile(at: NodePaths.unitDirectory + name, in: tree) ?? []
+      return ByteMatcher.contains(text, subsequence: Self.releasePathAssignment)
+    }
+    return units
+  }
+
+  /// Restarts the units that may use paths inside the release. Returns the error if that fails.
+  private func restartUnits() -> InstallerError? {
+    // Units that an interrupted run has stopped are still in this record.
+    context.unsettledUnits.add(restarts: findUnitsToRestart())
+    do throws(InstallerError) {
+      try activation.switchUnits(from: release, to: release)
+      return nil
+    } catch {
+      return error
+    }
+  }
+
+  /// Makes systemd forget the removed first-boot units, by resetting their failures and reloading its unit files.
+  private func unloadFirstBootUnits() throws(InstallerError) {
+    for unit in firstBootUnits where manager.state(of: unit) == "failed" {
+      manager.attempt(["reset-failed", unit])
+    }
+    do throws(InstallerError) {
+      try manager.run(["daemon-reload"])
+    } catch {
+      throw InstallerError(.manager, error.message)
+    }
   }
 }

@@ -6,43 +6,52 @@ struct PlainFiles {
   let tree: NodeTree
   let release: InstalledRelease
 
-  /// Leaves a path alone that is not the release's link.
+  /// Replaces the release's link at a path with a copy of its file or directory. Anything else at the path is left alone.
   ///
-  /// - Parameter content: In place of the release's.
+  /// If `content` is given, a file gets that instead of its stored content.
   func replaceLink(at path: String, content: [UInt8]? = nil) throws(InstallerError) {
     guard try tree.hasDirectories(above: path) else { return }
-    let isLinked: Bool = try tree.link(path) == NodePaths.linkTarget(for: path)
-    guard release.treeLinks.contains(path),
+    let isLinked = try tree.link(path) == NodePaths.linkTarget(for: path)
+    if release.treeLinks.contains(path),
       try tree.status(NodePaths.stored(path, in: release.id))?.kind != .file
-    else {
-      if isLinked { try copyFile(path, to: path, content: content) }
-      return
+    {
+      try replaceDirectoryLink(at: path, isStillLinked: isLinked)
+    } else if isLinked {
+      try copyFile(path, to: path, content: content)
     }
-    // A directory cannot be renamed over a link, so a run that was cut off may have left neither.
-    let fresh: String = NodePaths.hiddenSibling(of: path, kind: "new")
-    if isLinked {
-      try tree.removeTree(fresh)
-      try tree.copyTree(NodePaths.stored(path, in: release.id), to: fresh)
+  }
+
+  /// Copies a file of the release, with its mode and owner, to a path whose directory exists.
+  ///
+  /// If `content` is given, the copy gets that instead of the stored content.
+  func copyFile(_ file: String, to path: String, content: [UInt8]? = nil) throws(InstallerError) {
+    let storedPath = NodePaths.stored(file, in: release.id)
+    guard let status = try tree.status(storedPath) else {
+      throw InstallerError(failedTo: "read", path: storedPath, errno: .missing)
+    }
+    if let content {
+      return try tree.replace(path, with: content, mode: status.mode, owner: (status.owner, status.group))
+    }
+    let temporaryPath = NodePaths.hiddenSibling(of: path, kind: "new")
+    try tree.remove(temporaryPath)
+    try tree.linkOrCopyFile(storedPath, status: status, to: temporaryPath, isDurable: true)
+    try tree.rename(temporaryPath, to: path)
+    // Renaming does nothing if both paths are hard links to the same file.
+    try tree.remove(temporaryPath)
+  }
+
+  /// Replaces the link to one of the release's directories with a copy, or finishes an interrupted replacement.
+  private func replaceDirectoryLink(at path: String, isStillLinked: Bool) throws(InstallerError) {
+    let temporaryPath = NodePaths.hiddenSibling(of: path, kind: "new")
+    if isStillLinked {
+      try tree.removeTree(temporaryPath)
+      try tree.copyTree(NodePaths.stored(path, in: release.id), to: temporaryPath)
       try tree.syncAll(NodePaths.parent(of: path))
       try tree.remove(path)
     }
-    if try tree.status(path) == nil, try tree.status(fresh) != nil { try tree.rename(fresh, to: path) }
-  }
-
-  /// Puts a file of the release at a path whose directory exists.
-  func copyFile(_ file: String, to path: String, content: [UInt8]? = nil) throws(InstallerError) {
-    let (stored, fresh): (String, String) = (
-      NodePaths.stored(file, in: release.id), NodePaths.hiddenSibling(of: path, kind: "new")
-    )
-    guard let status = try tree.status(stored) else {
-      throw InstallerError(failedTo: "read", path: stored, errno: .missing)
+    // A directory cannot be renamed over a link, so an interrupted run may have left neither at the path.
+    if try tree.status(path) == nil, try tree.status(temporaryPath) != nil {
+      try tree.rename(temporaryPath, to: path)
     }
-    let owner: (user: UInt32, group: UInt32) = (status.owner, status.group)
-    if let content { return try tree.replace(path, with: content, mode: status.mode, owner: owner) }
-    try tree.remove(fresh)
-    try tree.linkOrCopyFile(stored, status: status, to: fresh, isDurable: true)
-    try tree.rename(fresh, to: path)
-    // Renaming does nothing if both are names of one file.
-    try tree.remove(fresh)
   }
 }

@@ -1,45 +1,53 @@
 internal import InstallerCalls
 
-/// Users and groups of the node, read from /etc/passwd and /etc/group themselves: in a static program glibc's own
-/// getpwnam(3) loads a library for a name that is not in the file, and crashes.
+/// The node's users and groups, parsed directly from /etc/passwd and /etc/group.
+///
+/// In a static program, glibc's getpwnam(3) loads a library for a name that is not in the file, and crashes.
 struct Accounts {
-  /// Most bytes of either file.
-  static let fileSizeLimit = 4 << 20
+  static let fileSizeLimit: Int = 4 << 20
 
   private var users: [String: (user: UInt32, group: UInt32)] = [:]
-  private var homes: [String: String] = [:]
-  private var groups: [String: UInt32] = [:]
+  private var homeDirectories: [String: String] = [:]
+  private var groupIDs: [String: UInt32] = [:]
+  /// The comma-separated names of each group's supplementary members.
   private var memberLists: [(group: UInt32, names: String)] = []
 
-  /// Reads both; lines that are none are passed over, as glibc does. The first of a name counts.
+  /// Parses the contents of both files. Like glibc, it skips malformed lines and uses the first entry for a name.
   init(passwd: [UInt8], group: [UInt8]) {
-    for fields in Self.lines(passwd) where fields.count == 7 {
-      guard let user = UInt32(fields[2]), let group = UInt32(fields[3]), users[fields[0]] == nil else {
+    for fields in Self.parseEntries(in: passwd) where fields.count == 7 {
+      let name = fields[0]
+      guard let userID = UInt32(fields[2]), let groupID = UInt32(fields[3]), users[name] == nil else {
         continue
       }
-      users[fields[0]] = (user, group)
-      homes[fields[0]] = fields[5]
+      users[name] = (userID, groupID)
+      homeDirectories[name] = fields[5]
     }
-    for fields in Self.lines(group) where fields.count == 4 {
-      guard let number = UInt32(fields[2]), groups[fields[0]] == nil else { continue }
-      groups[fields[0]] = number
-      if !fields[3].isEmpty { memberLists.append((number, fields[3])) }
+    for fields in Self.parseEntries(in: group) where fields.count == 4 {
+      let name = fields[0]
+      let members = fields[3]
+      guard let groupID = UInt32(fields[2]), groupIDs[name] == nil else { continue }
+      groupIDs[name] = groupID
+      if !members.isEmpty { memberLists.append((groupID, members)) }
     }
   }
 
+  /// Reads the accounts of a node. A missing file counts as empty.
   init(_ tree: NodeTree) throws(InstallerError) {
     self.init(
       passwd: try tree.read("etc/passwd", limit: Self.fileSizeLimit) ?? [],
       group: try tree.read("etc/group", limit: Self.fileSizeLimit) ?? [])
   }
 
-  func name(ofUser user: UInt32) -> String? { users.keys.sorted().first { users[$0]?.user == user } }
+  /// Returns the alphabetically first user name that has the given ID.
+  func name(ofUser userID: UInt32) -> String? { users.keys.sorted().first { users[$0]?.user == userID } }
 
-  /// Numbers of a user and of the group of the same name, or else of the user's own group; root needs no file.
+  /// Returns the IDs that a user's files get, or `nil` for an unknown user. Root is always known.
+  ///
+  /// The group is the one with the user's name, or else the user's primary group.
   func owner(named name: String) -> (user: UInt32, group: UInt32)? {
     if name == "root" { return (0, 0) }
-    guard let user = users[name] else { return nil }
-    return (user.user, groups[name] ?? user.group)
+    guard let entry = users[name] else { return nil }
+    return (entry.user, groupIDs[name] ?? entry.group)
   }
 
   /// Returns the users that have a group as their primary or a supplementary one.
@@ -49,11 +57,13 @@ struct Accounts {
     return members
   }
 
-  func homeDirectory(of name: String) -> String? { homes[name] }
+  func homeDirectory(of user: String) -> String? { homeDirectories[user] }
 
-  private static func lines(_ bytes: [UInt8]) -> [[String]] {
-    bytes.split(separator: 10).filter { $0.first != 35 }.map { line in
-      line.split(separator: 58, omittingEmptySubsequences: false).map { String(decoding: $0, as: UTF8.self) }
+  /// Returns the colon-separated fields of each line that is not a comment.
+  private static func parseEntries(in content: [UInt8]) -> [[String]] {
+    content.split(separator: ASCII.newline).filter { $0.first != UInt8(ascii: "#") }.map { line in
+      line.split(separator: ASCII.colon, omittingEmptySubsequences: false)
+        .map { String(decoding: $0, as: UTF8.self) }
     }
   }
 }

@@ -2,28 +2,90 @@ internal import Bundles
 internal import Digests
 internal import InstallerCalls
 
-/// AppArmor judges a file by its path after all links, which for a release's file is in that release's directory. So each rule
-/// of each profile, also one that denies, gets a twin for the same path in the releases on the node.
+/// Makes the host's AppArmor profiles apply to the files of releases.
+///
+/// AppArmor matches a file by its resolved path, which for a release's file is in that release's directory. Every rule,
+/// including those that deny, therefore gets an alias for the same path in each release on the node.
 struct Confinement {
+  static let profileDirectory: String = "etc/apparmor.d"
+  /// The file with the aliases, in a directory that every profile includes.
+  ///
+  /// It belongs to no release, because it has to name a release before that becomes active.
+  private static let aliasFile: String = profileDirectory + "/tunables/etc.d/imagegen"
+
   let tree: NodeTree
   let root: String
   let console: Console
 
-  static let profiles: String = "etc/apparmor.d"
-  /// Every profile includes this directory. The file is no release's: it has to name a release before that is active.
-  static let tunable: String = profiles + "/tunables/etc.d/imagegen"
-
-  /// The path itself, or one for it outside the profiles: their parser fails at a link that leads nowhere, whatever its name.
+  /// Maps a path in the profile directory to one directly in /etc, and returns any other path unchanged.
+  ///
+  /// AppArmor's parser fails at a dangling link in its directory, whatever the link's name.
   static func pathOutsideProfiles(for path: String) -> String {
-    guard path.hasPrefix(profiles + "/") else { return path }
-    return "etc/" + String(decoding: path.utf8.dropFirst(4).map { $0 == 47 ? 45 : $0 }, as: UTF8.self)
+    guard path.hasPrefix(profileDirectory + "/") else { return path }
+    let prefix = "etc/"
+    let name = path.utf8.dropFirst(prefix.utf8.count).map { $0 == ASCII.slash ? ASCII.hyphen : $0 }
+    return prefix + String(decoding: name, as: UTF8.self)
   }
 
-  /// The releases are named one by one. With a wildcard, an exact rule for a program would no longer win over a pattern, and
-  /// the parser would refuse such profiles as libvirt's.
-  static func text(for releases: [String]) -> String {
-    let names: String = releases.joined(separator: ",")
-    let files: String = "/" + NodePaths.release(releases.count > 1 ? "{\(names)}" : names) + "/files"
+  /// Writes aliases for all releases on the node, so that no rollback needs the parser, and reloads the profiles.
+  ///
+  /// A node with apt gets the aliases even without AppArmor, because any package may install it.
+  func extendRulesToReleases() throws(InstallerError) {
+    let needsAliases = try tree.find(Self.profileDirectory) != nil || NodePackages(tree, root: root) != nil
+    let releaseIDs = try tree.list(NodePaths.releases).filter { name in
+      ReleaseTransaction.isReleaseDirectoryName(name) && !name.hasSuffix(".stage")
+    }
+    guard needsAliases else { return }
+    let profiles = try findEnforcedProfiles()
+    for file in profiles.broken {
+      console.log(
+        .warning, "AppArmor cannot read \(file), so what that confines cannot read this release's files")
+    }
+    let previousAliases =
+      try tree.find(Self.aliasFile) == nil ? nil : tree.read(Self.aliasFile, limit: 1 << 20)
+    try writeAliasFile(Array(Self.aliasFileText(for: releaseIDs).utf8))
+    do throws(InstallerError) {
+      try loadProfiles(profiles.loaded)
+    } catch {
+      // The change is undone, because a profile that fails to load at boot would leave its program unconfined.
+      if let previousAliases {
+        try writeAliasFile(previousAliases)
+        throw error
+      }
+      // There were no aliases before, so no confined program relies on them.
+      try removeReleaseRules()
+      console.log(.warning, "\(error.message); what it confines cannot read this release's files")
+    }
+  }
+
+  /// Deletes the alias file and the directories that this leaves empty.
+  ///
+  /// The kernel keeps the aliases until it reloads the profiles, but they match nothing once the releases are gone.
+  func removeReleaseRules() throws(InstallerError) {
+    for path in [Self.aliasFile, NodePaths.hiddenSibling(of: Self.aliasFile, kind: "new")]
+    where try tree.hasDirectories(above: path) {
+      try tree.remove(path)
+    }
+    for directory in NodePaths.ancestors(of: Self.aliasFile).dropFirst().reversed() {
+      if try tree.find(directory)?.kind == .directory { try tree.removeEmptyFolder(directory) }
+    }
+  }
+
+  /// Reloads the enforced profiles, so that a release's additions, as in /etc/apparmor.d/local, take effect.
+  ///
+  /// With `includingBroken`, a profile that the parser rejects is an error. Otherwise it is skipped.
+  func reloadProfiles(includingBroken: Bool) throws(InstallerError) {
+    let profiles = try findEnforcedProfiles()
+    try loadProfiles(profiles.loaded + (includingBroken ? profiles.broken : []))
+  }
+
+  /// Returns the content of the alias file, which lists the releases one by one.
+  ///
+  /// With a wildcard, an exact rule for a program would no longer win over a pattern, and the parser would reject profiles
+  /// such as libvirt's.
+  private static func aliasFileText(for releaseIDs: [String]) -> String {
+    let names = releaseIDs.joined(separator: ",")
+    let files = "/" + NodePaths.release(releaseIDs.count > 1 ? "{\(names)}" : names) + "/files"
     return """
       # Written by imagegen-install: a rule for a path also holds for that path in these releases.
       alias / -> "\(files)/",
@@ -35,87 +97,47 @@ struct Confinement {
       """
   }
 
-  /// Covers all releases on the node, so that no way back needs the parser. A node with apt gets the file also without
-  /// AppArmor, as any package may bring that along.
-  func extendRulesToReleases() throws(InstallerError) {
-    let isWanted = try tree.find(Self.profiles) != nil || NodePackages(tree, root: root) != nil
-    let releases = try tree.list(NodePaths.releases).filter {
-      ReleaseTransaction.isReleaseDirectoryName($0) && !$0.hasSuffix(".stage")
-    }
-    guard isWanted else { return }
-    let (loaded, broken): ([String], [String]) = try survey()
-    for file in broken {
-      console.log(
-        .warning, "AppArmor cannot read \(file), so what that confines cannot read this release's files")
-    }
-    let former: [UInt8]? =
-      try tree.find(Self.tunable) == nil ? nil : try tree.read(Self.tunable, limit: 1 << 20)
-    try write(Array(Self.text(for: releases).utf8))
-    do throws(InstallerError) {
-      try load(loaded)
-    } catch {
-      // A profile that a boot cannot load would leave its program unconfined.
-      try write(former)
-      // Without a former file, no confined program relies on one.
-      guard former == nil else { throw error }
-      console.log(.warning, "\(error.message); what it confines cannot read this release's files")
-    }
+  private func writeAliasFile(_ content: [UInt8]) throws(InstallerError) {
+    try tree.makeDirectories(NodePaths.parent(of: Self.aliasFile))
+    try tree.replace(Self.aliasFile, with: content, mode: 0o644, owner: (0, 0))
   }
 
-  /// For when no release is left. The kernel keeps the twins until it loads the profiles again, and they lead nowhere.
-  func removeReleaseRules() throws(InstallerError) { try write(nil) }
-
-  /// Has the kernel take what a release has added to the profiles, as in /etc/apparmor.d/local.
-  func reloadProfiles(includingBroken isStrict: Bool) throws(InstallerError) {
-    let (loaded, broken): ([String], [String]) = try survey()
-    try load(loaded + (isStrict ? broken : []))
-  }
-
-  private func write(_ text: [UInt8]?) throws(InstallerError) {
-    if let text {
-      try tree.makeDirectories(NodePaths.parent(of: Self.tunable))
-      return try tree.replace(Self.tunable, with: text, mode: 0o644, owner: (0, 0))
-    }
-    for path in [Self.tunable, NodePaths.hiddenSibling(of: Self.tunable, kind: "new")]
-    where try tree.hasDirectories(above: path) {
-      try tree.remove(path)
-    }
-    for folder in NodePaths.ancestors(of: Self.tunable).dropFirst().reversed() {
-      if try tree.find(folder)?.kind == .directory { try tree.removeEmptyFolder(folder) }
-    }
-  }
-
-  private func survey() throws(InstallerError) -> (loaded: [String], broken: [String]) {
+  /// Returns the files of the profiles that the kernel enforces, divided into those that the parser accepts and rejects.
+  private func findEnforcedProfiles() throws(InstallerError) -> (loaded: [String], broken: [String]) {
     guard root == "/" else { return ([], []) }
-    let lines: [String] = try run(["survey"])
-    let files = { (kind: String) -> [String] in
-      lines.filter { $0.hasPrefix(kind) }.map { String($0.dropFirst(kind.utf8.count)) }
+    let lines = try runScript(arguments: ["survey"])
+    func files(listedAfter prefix: String) -> [String] {
+      lines.filter { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.utf8.count)) }
     }
-    return (files("loaded "), files("broken "))
+    return (files(listedAfter: "loaded "), files(listedAfter: "broken "))
   }
 
-  private func load(_ files: [String]) throws(InstallerError) {
-    if !files.isEmpty { _ = try run(["load"] + files) }
+  /// Loads the profiles in the given files into the kernel.
+  private func loadProfiles(_ files: [String]) throws(InstallerError) {
+    if !files.isEmpty { _ = try runScript(arguments: ["load"] + files) }
   }
 
-  private func run(_ words: [String]) throws(InstallerError) -> [String] {
-    let run: NodeRun = tree.calls.run(
-      ["sh", "-c", Resource.apparmor, "apparmor"] + words, input: [], outputLimit: 1 << 18,
+  /// Runs apparmor.sh and returns the lines of its output. Throws if the script fails.
+  private func runScript(arguments: [String]) throws(InstallerError) -> [String] {
+    let result = tree.calls.run(
+      ["sh", "-c", Resource.apparmor, "apparmor"] + arguments, input: [], outputLimit: 1 << 18,
       milliseconds: 1_800_000)
-    let lines: [String] = run.output.split(separator: 10).map { String(decoding: $0, as: UTF8.self) }
-    guard run.status != 0 else { return lines }
-    let cause: String = lines.isEmpty ? "status \(run.status)" : lines.suffix(2).joined(separator: "; ")
-    throw InstallerError(
-      .missingFeature, "AppArmor cannot load its profiles: \(cause)",
-      help: "correct that profile in /\(Self.profiles), or turn it off with `aa-disable`")
+    let lines = result.outputLines
+    guard result.status == 0 else {
+      let cause = lines.isEmpty ? "status \(result.status)" : lines.suffix(2).joined(separator: "; ")
+      throw InstallerError(
+        .missingFeature, "AppArmor cannot load its profiles: \(cause)",
+        help: "correct that profile in /\(Self.profileDirectory), or turn it off with `aa-disable`")
+    }
+    return lines
   }
 }
 
 extension InstalledRelease {
-  /// Its files among AppArmor's profiles, each with its digest.
+  /// The release's files in AppArmor's profile directory, each as `PATH DIGEST`.
   var confinementFiles: [String] {
-    manifest.files.filter { $0.path.hasPrefix(Confinement.profiles + "/") }.map {
-      $0.path + " " + $0.digest.description
-    }
+    manifest.files
+      .filter { $0.path.hasPrefix(Confinement.profileDirectory + "/") }
+      .map { $0.path + " " + $0.digest.description }
   }
 }

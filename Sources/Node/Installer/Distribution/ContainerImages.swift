@@ -1,17 +1,19 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Podman's store as a cache of the images that the node's releases have.
+/// Manages Podman's store as a cache of the container images in the node's releases.
 struct ContainerImages {
   let tree: NodeTree
   let root: String
   let console: Console
 
-  /// The script of a container writes a file for each image that it brings, named by its id, with the options for its store.
-  private static let records: String = NodePaths.dataDirectory + "/images"
-  /// sweep RECORDS [SET]…. A unit that has become a program's did not clean up after its container.
-  /// An image with a name of the host's besides ours only loses ours.
-  private static let script: String = """
+  /// The directory in which a container's launcher records each image: a file named after its ID, with the store's options.
+  private static let recordDirectory: String = NodePaths.dataDirectory + "/images"
+  /// The script that removes unused images. Its arguments are the record directory and the sets of the releases that stay.
+  ///
+  /// It first cleans up after containers whose units have changed to plain programs. An image that the host has also
+  /// tagged only loses imagegen's tag.
+  private static let cleanupScript: String = """
     exec 2>&1
     status=0 records=$1
     shift
@@ -38,43 +40,44 @@ struct ContainerImages {
     exit $status
     """
 
-  /// Before the switch, which would otherwise take that long, and could fail for it.
+  /// Unpacks a release's images into Podman's store in advance, so that this cannot delay or fail the switch.
   func unpackImages(of release: InstalledRelease) throws(InstallerError) {
     guard root == "/" else { return }
     for launcher in release.manifest.host.containers {
-      let script: String = "/" + NodePaths.stored(launcher, in: release.id)
-      guard let cause = failure(of: ["exec bash \"$1\" unpack 2>&1", "unpack", script]) else { continue }
-      throw InstallerError(
-        .storage, "Podman cannot unpack the image: \(cause)",
-        subject: "/" + NodePaths.parent(of: launcher) + "/image",
-        help: "make room in /var/lib/containers and /var/tmp, or make `podman info` work on the node")
+      let storedLauncher = "/" + NodePaths.stored(launcher, in: release.id)
+      if let cause = runShell(arguments: ["exec bash \"$1\" unpack 2>&1", "unpack", storedLauncher]) {
+        throw InstallerError(
+          .storage, "Podman cannot unpack the image: \(cause)",
+          subject: "/" + NodePaths.parent(of: launcher) + "/image",
+          help: "make room in /var/lib/containers and /var/tmp, or make `podman info` work on the node")
+      }
     }
   }
 
-  /// Removes the images that no kept release has. What fails is tried again by the next run.
+  /// Removes the images that no retained release uses. After a failure it logs a warning, and the next run tries again.
   ///
-  /// - Parameter isLeaving: Whether the releases go too.
-  func removeUnusedImages(isDeparting isLeaving: Bool = false) {
-    guard root == "/",
-      ignoringIOErrors({ () throws(InstallerError) in try tree.find(Self.records) != nil }) == true
-    else { return }
-    guard
-      let kept = ignoringIOErrors({ () throws(InstallerError) in
-        try ReleaseTransaction(tree).readReferencedReleaseIDs()
-      })
-    else {
-      return
+  /// - Parameter isDeparting: Whether imagegen is leaving the host, so that no release is retained.
+  func removeUnusedImages(isDeparting: Bool = false) {
+    guard root == "/" else { return }
+    let hasRecords = ignoringIOErrors { () throws(InstallerError) in
+      try tree.find(Self.recordDirectory) != nil
     }
-    let sets: [String] = isLeaving ? [] : kept.sorted().map { "/" + NodePaths.set($0) }
-    guard let cause = failure(of: [Self.script, "sweep", "/" + Self.records] + sets) else { return }
-    console.log(.warning, "an image that no release has stays in Podman's store: \(cause)")
+    guard hasRecords == true else { return }
+    let releaseIDs = ignoringIOErrors { () throws(InstallerError) in
+      try ReleaseTransaction(tree).readReferencedReleaseIDs()
+    }
+    guard let releaseIDs else { return }
+    let sets = isDeparting ? [] : releaseIDs.sorted().map { "/" + NodePaths.set($0) }
+    if let cause = runShell(arguments: [Self.cleanupScript, "sweep", "/" + Self.recordDirectory] + sets) {
+      console.log(.warning, "an image that no release has stays in Podman's store: \(cause)")
+    }
   }
 
-  private func failure(of words: [String]) -> String? {
-    let run: NodeRun = tree.calls.run(
-      ["sh", "-c"] + words, input: [], outputLimit: 1 << 18, milliseconds: 1_800_000)
-    guard run.status != 0 else { return nil }
-    return run.output.split(separator: 10).last.map { String(decoding: $0, as: UTF8.self) }
-      ?? "status \(run.status)"
+  /// Runs `sh -c` with the arguments. Returns an error message if it fails, and `nil` if it succeeds.
+  private func runShell(arguments: [String]) -> String? {
+    let result = tree.calls.run(
+      ["sh", "-c"] + arguments, input: [], outputLimit: 1 << 18, milliseconds: 1_800_000)
+    if result.status == 0 { return nil }
+    return result.outputLines.last ?? "status \(result.status)"
   }
 }

@@ -1,86 +1,106 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// /etc/hosts stays the host's own file. The names of the active release are a block in it: see `HostsText`.
+/// Maintains the active release's entries as a block in /etc/hosts, which remains the host's own file. See `HostsText`.
 ///
-/// Earlier installers have set the host's file aside and made a link to the release's. The next switch undoes that.
+/// Earlier installers set the host's file aside and linked to the release's. The next update undoes that.
 struct HostsFile {
   static let path: String = "etc/hosts"
-  /// Lists that block advertising are this large.
-  private static let limit: Int = 32 << 20
+  /// The largest file that is read. Lists that block advertising reach this size.
+  private static let sizeLimit: Int = 32 << 20
 
   let tree: NodeTree
 
+  /// Returns whether a release has entries for /etc/hosts.
   static func isIncluded(in manifest: BundleManifest) -> Bool { manifest.files.contains { $0.path == path } }
 
+  /// Returns whether /etc/hosts is a symbolic link that no installer has created.
   func isForeignLink() throws(InstallerError) -> Bool {
-    try tree.link(Self.path).map { $0 != NodePaths.linkTarget(for: Self.path) } ?? false
+    guard let target = try tree.link(Self.path) else { return false }
+    return target != NodePaths.linkTarget(for: Self.path)
   }
 
-  /// Writes the names of a release, or takes all out. It can be repeated.
+  /// Writes a release's entries into /etc/hosts, or removes imagegen's entries for `nil`. It is safe to repeat.
   func update(for release: InstalledRelease?) throws(InstallerError) {
-    guard let text = try updatedContent(for: release) else { return }
-    let aside: String? = try setAside()
-    guard !text.isEmpty else {
-      if let aside { try tree.rename(aside, to: Self.path) } else { try tree.remove(Self.path) }
-      return try tree.sync("etc")
+    guard let content = try updatedContent(for: release) else { return }
+    let setAsidePath = try findSetAsideFile()
+    guard content.isEmpty else { return try write(content) }
+    if let setAsidePath {
+      try tree.rename(setAsidePath, to: Self.path)
+    } else {
+      try tree.remove(Self.path)
     }
-    let source: String? = try source()
-    var (mode, owner): (UInt32, (user: UInt32, group: UInt32)) = (0o644, (0, 0))
-    if let source, let status = try tree.status(source) {
-      (mode, owner) = (status.mode & 0o777, (status.owner, status.group))
-    }
-    try tree.replace(Self.path, with: text, mode: mode, owner: owner)
-    if let source, source != Self.path { try tree.remove(source) }
+    try tree.sync("etc")
   }
 
-  /// What the file has to become for a release; `nil` if it stays as it is.
+  /// Returns the content that /etc/hosts must have for a release, or `nil` if the file is to stay as it is.
   func updatedContent(for release: InstalledRelease?) throws(InstallerError) -> [UInt8]? {
     guard try !isForeignLink() else { return nil }
-    let text: [UInt8] = try read()
-    let next: [UInt8] = HostsText(text).merged(with: try names(of: release))
-    let isLink: Bool = try tree.link(Self.path) != nil
-    return next != text || isLink ? next : nil
+    let current = try readSourceFile()
+    let updated = HostsText(current).merged(with: try readEntries(of: release))
+    let isLink = try tree.link(Self.path) != nil
+    return updated != current || isLink ? updated : nil
   }
 
-  /// Whether each name leads where it would after another `follow`. The host's own lines may change freely.
+  /// Returns whether every name resolves as it would after `update(for:)`. The host's own lines may change freely.
   func isUpToDate(for release: InstalledRelease) throws(InstallerError) -> Bool {
     guard Self.isIncluded(in: release.manifest) else { return true }
     if let target = try tree.link(Self.path) { return target == NodePaths.linkTarget(for: Self.path) }
-    guard let next = try updatedContent(for: release) else { return true }
-    return HostsText.addressNamePairs(in: next) == HostsText.addressNamePairs(in: try read())
+    guard let updated = try updatedContent(for: release) else { return true }
+    return HostsText.addressNamePairs(in: updated) == HostsText.addressNamePairs(in: try readSourceFile())
   }
 
-  /// A line of the host that gives a new name of a release another address.
-  func firstLine(contradicting names: [UInt8], after active: InstalledRelease?) throws(InstallerError)
-    -> String?
-  {
-    HostsText(try read()).lines(contradicting: names, after: try self.names(of: active)).first
+  /// Returns the host's first line that gives another address to a name in `releaseText` that the active release lacks.
+  func firstLine(
+    contradicting releaseText: [UInt8], after active: InstalledRelease?
+  ) throws(InstallerError) -> String? {
+    HostsText(try readSourceFile()).lines(contradicting: releaseText, after: try readEntries(of: active))
+      .first
   }
 
-  private func names(of release: InstalledRelease?) throws(InstallerError) -> [UInt8] {
+  /// Replaces /etc/hosts, keeping the mode and owner of the host's file. If that file was set aside, it is deleted.
+  private func write(_ content: [UInt8]) throws(InstallerError) {
+    let source = try findSourceFile()
+    var mode: UInt32 = 0o644
+    var owner: (user: UInt32, group: UInt32) = (0, 0)
+    if let source, let status = try tree.status(source) {
+      mode = status.mode & 0o777
+      owner = (status.owner, status.group)
+    }
+    try tree.replace(Self.path, with: content, mode: mode, owner: owner)
+    if let source, source != Self.path { try tree.remove(source) }
+  }
+
+  /// Returns the content of a release's own hosts file, or nothing if it has none.
+  private func readEntries(of release: InstalledRelease?) throws(InstallerError) -> [UInt8] {
     guard let release, Self.isIncluded(in: release.manifest) else { return [] }
-    return try tree.read(NodePaths.stored(Self.path, in: release.id), limit: Self.limit) ?? []
+    return try tree.read(NodePaths.stored(Self.path, in: release.id), limit: Self.sizeLimit) ?? []
   }
 
-  private func read() throws(InstallerError) -> [UInt8] {
-    guard let source = try source() else { return [] }
-    return try tree.read(source, limit: Self.limit) ?? []
+  /// Returns the content of the file with the host's lines, or nothing if there is no such file.
+  private func readSourceFile() throws(InstallerError) -> [UInt8] {
+    guard let source = try findSourceFile() else { return [] }
+    return try tree.read(source, limit: Self.sizeLimit) ?? []
   }
 
-  /// The plain file that has the host's lines.
-  private func source() throws(InstallerError) -> String? {
-    guard let path = try tree.link(Self.path) == nil ? Self.path : setAside() else { return nil }
+  /// Returns the path of the regular file with the host's lines: /etc/hosts or, if that is a link, the file set aside.
+  private func findSourceFile() throws(InstallerError) -> String? {
+    let isLink = try tree.link(Self.path) != nil
+    guard let path = isLink ? try findSetAsideFile() : Self.path else { return nil }
     return try tree.status(path)?.kind == .file ? path : nil
   }
 
-  /// What was last set aside at this path.
-  private func setAside() throws(InstallerError) -> String? {
-    var (last, next, number): (String?, String, Int) = (nil, Self.path + ReleaseTransaction.setAsideSuffix, 1)
-    while try tree.status(next) != nil {
+  /// Returns the path under which /etc/hosts was most recently set aside, if any.
+  private func findSetAsideFile() throws(InstallerError) -> String? {
+    let basePath = Self.path + ReleaseTransaction.setAsideSuffix
+    var latest: String?
+    var candidate = basePath
+    var number = 1
+    while try tree.status(candidate) != nil {
+      latest = candidate
       number += 1
-      (last, next) = (next, "\(Self.path)\(ReleaseTransaction.setAsideSuffix).\(number)")
+      candidate = "\(basePath).\(number)"
     }
-    return last
+    return latest
   }
 }

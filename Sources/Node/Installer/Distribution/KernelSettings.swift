@@ -1,176 +1,203 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// The settings of sysctl.d(5): those of a release, those of the host's own files, and the values of the running kernel.
+/// Reads and applies the settings of sysctl.d(5): those of a release, of the host's own files, and of the running kernel.
 struct KernelSettings {
-  let tree: NodeTree
-
-  /// Of two files with one name, that in the earlier directory counts.
-  private static let folders: [String] = [
-    "etc/sysctl.d", "run/sysctl.d", "usr/local/lib/sysctl.d", "usr/lib/sysctl.d", "lib/sysctl.d",
-  ]
-  /// The values that the kernel had before a release set them, in the form of such a file.
-  private static let record: String = "var/lib/imagegen/kernel-settings"
-  private static let returning: String = "run/imagegen/kernel-settings.conf"
-  private static let ending: String = "imagegen.conf"
-
-  /// A key has dots or slashes between its parts, and the other of the two within them.
-  static func path(of key: String) -> String {
-    let isDotted: Bool = key.utf8.first { $0 == 46 || $0 == 47 } == 46
-    let bytes: [UInt8] = key.utf8.map { isDotted && ($0 == 46 || $0 == 47) ? 93 - $0 : $0 }
-    return "proc/sys/" + String(decoding: bytes, as: UTF8.self)
-  }
-
-  // MARK: At a boot
-
-  /// Where a release's settings have to be to come after every file of the host that has one of them.
-  func overridingFilePath(for keys: [String]) throws(InstallerError) -> String {
-    let own: [String: Setting] = try bootSettings(withReleases: false)
-    var name: String = "zz-" + Self.ending
-    for key in keys {
-      guard let other = own[Self.path(of: key)].map({ NodePaths.lastComponent(of: $0.file) }), other > name
-      else { continue }
-      name =
-        String(decoding: other.utf8.map { $0 <= 32 || $0 > 126 ? 126 : $0 }, as: UTF8.self) + "-"
-        + Self.ending
-    }
-    return Self.folders[0] + "/" + name
-  }
-
   private struct Setting {
     let key: String
     let value: String
+    /// The absolute path of the file that sets it, or an empty string for a value from the running kernel.
     let file: String
   }
 
-  /// The last value of each setting, by its path.
-  private func bootSettings(withReleases: Bool) throws(InstallerError) -> [String: Setting] {
-    var files: [String: String] = [:]
-    for folder in Self.folders.reversed() {
-      guard let place = try tree.resolved(folder), try tree.status(place)?.kind == .directory else {
-        continue
-      }
-      for name in try tree.list(place) where name.hasSuffix(".conf") && !name.hasPrefix(".") {
-        let path: String = place + "/" + name
-        if try withReleases ? true : tree.link(path) != NodePaths.linkTarget(for: path) { files[name] = path }
+  /// The directories that a boot reads. If two files have the same name, the one in the earlier directory wins.
+  private static let searchDirectories: [String] = [
+    "etc/sysctl.d", "run/sysctl.d", "usr/local/lib/sysctl.d", "usr/lib/sysctl.d", "lib/sysctl.d",
+  ]
+  /// The sysctl file with the values that the kernel had before a release set them.
+  private static let savedValuesPath: String = "var/lib/imagegen/kernel-settings"
+  /// The temporary sysctl file through which the host's values are restored.
+  private static let restoreFilePath: String = "run/imagegen/kernel-settings.conf"
+  private static let fileNameSuffix: String = "-imagegen.conf"
+
+  let tree: NodeTree
+
+  /// Returns the path of a setting below /proc/sys.
+  ///
+  /// A key separates its parts with either dots or slashes, and uses the other character within a part.
+  static func path(of key: String) -> String {
+    let separator = key.utf8.first { $0 == ASCII.dot || $0 == ASCII.slash }
+    guard separator == ASCII.dot else { return "proc/sys/" + key }
+    let swapped = key.utf8.map { byte in
+      switch byte {
+      case ASCII.dot: ASCII.slash
+      case ASCII.slash: ASCII.dot
+      default: byte
       }
     }
-    var found: [String: Setting] = [:]
-    for name in files.keys.sorted() {
-      for setting in try settings(in: files[name] ?? "") { found[Self.path(of: setting.key)] = setting }
-    }
-    return found
+    return "proc/sys/" + String(decoding: swapped, as: UTF8.self)
   }
 
-  private func settings(in file: String) throws(InstallerError) -> [Setting] {
-    guard let place = try tree.resolved(file), try tree.status(place)?.kind == .file else { return [] }
-    return UnitText.assignments(try tree.read(place, limit: UnitText.limit) ?? []).map {
+  // MARK: Settings at boot
+
+  /// Returns a path in /etc/sysctl.d that a boot reads after every file of the host that sets one of the keys.
+  func overridingFilePath(for keys: [String]) throws(InstallerError) -> String {
+    let hostSettings = try readBootSettings(includingRelease: false)
+    let tilde = UInt8(ascii: "~")
+    var name = "zz" + Self.fileNameSuffix
+    for key in keys {
+      guard let setting = hostSettings[Self.path(of: key)] else { continue }
+      let hostFileName = NodePaths.lastComponent(of: setting.file)
+      guard hostFileName > name else { continue }
+      let visibleName = hostFileName.utf8.map { $0 <= ASCII.space || $0 > tilde ? tilde : $0 }
+      name = String(decoding: visibleName, as: UTF8.self) + Self.fileNameSuffix
+    }
+    return Self.searchDirectories[0] + "/" + name
+  }
+
+  /// Returns the settings that a boot would leave in effect, with or without the release's files, by path in /proc/sys.
+  private func readBootSettings(includingRelease: Bool) throws(InstallerError) -> [String: Setting] {
+    var pathsByName: [String: String] = [:]
+    for directory in Self.searchDirectories.reversed() {
+      guard let resolvedPath = try tree.resolved(directory), try tree.status(resolvedPath)?.kind == .directory
+      else { continue }
+      for name in try tree.list(resolvedPath) where name.hasSuffix(".conf") && !name.hasPrefix(".") {
+        let path = resolvedPath + "/" + name
+        if !includingRelease, try tree.link(path) == NodePaths.linkTarget(for: path) { continue }
+        pathsByName[name] = path
+      }
+    }
+    var settings: [String: Setting] = [:]
+    for name in pathsByName.keys.sorted() {
+      for setting in try readSettings(in: pathsByName[name] ?? "") {
+        settings[Self.path(of: setting.key)] = setting
+      }
+    }
+    return settings
+  }
+
+  /// Returns the settings in a sysctl file, or nothing if the path does not lead to a regular file.
+  private func readSettings(in file: String) throws(InstallerError) -> [Setting] {
+    guard let resolvedPath = try tree.resolved(file), try tree.status(resolvedPath)?.kind == .file else {
+      return []
+    }
+    let content = try tree.read(resolvedPath, limit: UnitText.limit) ?? []
+    return UnitText.assignments(content).map { assignment in
       Setting(
-        key: $0.key.hasPrefix("-") ? String($0.key.dropFirst()) : $0.key,
-        value: Self.plain(Array($0.value.utf8)),
+        key: assignment.key.hasPrefix("-") ? String(assignment.key.dropFirst()) : assignment.key,
+        value: Self.normalizeWhitespace(in: Array(assignment.value.utf8)),
         file: "/" + file)
     }
   }
 
-  /// With one space between its words: the kernel prints tabs.
-  private static func plain(_ value: [UInt8]) -> String {
-    String(decoding: Array(value.split { $0 <= 32 }.joined(separator: [32])), as: UTF8.self)
+  /// Returns a value with single spaces between its words, because the kernel prints tabs.
+  private static func normalizeWhitespace(in value: [UInt8]) -> String {
+    let words = value.split { $0 <= ASCII.space }
+    return String(decoding: Array(words.joined(separator: [ASCII.space])), as: UTF8.self)
   }
 
-  // MARK: In the running kernel
+  // MARK: Settings of the running kernel
 
-  /// `nil` for a setting that can only be written.
-  private func value(of key: String) -> String? {
-    let text: [UInt8]? =
-      ignoringIOErrors { () throws(InstallerError) in try tree.read(Self.path(of: key), limit: 1 << 16) }
-      ?? nil
-    return text.map(Self.plain)
-  }
-
-  /// Notes the values that a release is about to replace.
+  /// Saves the kernel's values of the keys that a release is about to set. A value that is already saved is kept.
   func saveCurrentValues(of keys: [String]) throws(InstallerError) {
-    var rows: [Setting] = try settings(in: Self.record)
-    let count: Int = rows.count
-    for key in keys where !rows.contains(where: { $0.key == key }) {
-      if let value = value(of: key) { rows.append(Setting(key: key, value: value, file: "")) }
+    var saved = try readSettings(in: Self.savedValuesPath)
+    let previousCount = saved.count
+    for key in keys where !saved.contains(where: { $0.key == key }) {
+      if let value = readCurrentValue(of: key) { saved.append(Setting(key: key, value: value, file: "")) }
     }
-    if rows.count > count { try keep(rows) }
+    if saved.count > previousCount { try writeSavedValues(saved) }
   }
 
-  /// Gives the host its values again for all but these keys, and says why the kernel refuses one.
+  /// Resets the settings that releases have changed to the host's values.
   ///
-  /// - Parameter former: The keys of the release before, which an earlier installer may have set without a note.
-  func restoreHostValues(except keys: [String], previousKeys former: [String]) throws(InstallerError)
-    -> String?
-  {
-    let noted: [Setting] = try settings(in: Self.record)
-    let dropped: [String] = Set(noted.map { $0.key } + former).subtracting(keys).sorted()
-    guard !dropped.isEmpty else { return nil }
-    let rows: [Setting] = try hostSettings(of: dropped)
-    let isWritten: Bool =
-      try rows.isEmpty ? false : tree.writeVolatile(Self.text(of: rows), to: Self.returning)
-    let refusal: String? = isWritten ? applyFile(at: Self.returning) : nil
-    try keep(noted.filter { keys.contains($0.key) })
-    return refusal
+  /// - Parameters:
+  ///   - keptKeys: The keys that the new release still sets.
+  ///   - previousKeys: The previous release's keys, which an earlier installer may have set without saving their values.
+  /// - Returns: An error message if the kernel rejects a value, and otherwise `nil`.
+  /// - Throws: An I/O error if a sysctl file cannot be read or written.
+  func restoreHostValues(
+    except keptKeys: [String], previousKeys: [String]
+  ) throws(InstallerError) -> String? {
+    let saved = try readSettings(in: Self.savedValuesPath)
+    let droppedKeys = Set(saved.map { $0.key } + previousKeys).subtracting(keptKeys).sorted()
+    guard !droppedKeys.isEmpty else { return nil }
+    let settings = try readHostSettings(for: droppedKeys)
+    var errorMessage: String?
+    if !settings.isEmpty, try tree.writeVolatile(Self.fileText(for: settings), to: Self.restoreFilePath) {
+      errorMessage = applyFile(at: Self.restoreFilePath)
+    }
+    try writeSavedValues(saved.filter { keptKeys.contains($0.key) })
+    return errorMessage
   }
 
-  /// Sets what one file has, and says why the kernel refuses. systemd-sysctl.service would also put back what was changed while
-  /// the system runs, such as forwarding for containers.
-  func applyFile(at file: String) -> String? {
-    let run: NodeRun = tree.calls.run(
-      ["sh", "-c", "PATH=/usr/lib/systemd:/lib/systemd exec systemd-sysctl \"$0\" 2>&1", "/" + file],
+  /// Applies one sysctl file to the running kernel. Returns an error message if that fails, and `nil` if it succeeds.
+  ///
+  /// Restarting systemd-sysctl.service would also reset values that have changed since boot, such as forwarding for containers.
+  func applyFile(at path: String) -> String? {
+    let result = tree.calls.run(
+      ["sh", "-c", "PATH=/usr/lib/systemd:/lib/systemd exec systemd-sysctl \"$0\" 2>&1", "/" + path],
       input: [], outputLimit: 4096, milliseconds: 60_000)
-    return run.status == 0 ? nil : String(decoding: run.output.split(separator: 10).last ?? [], as: UTF8.self)
+    if result.status == 0 { return nil }
+    return result.outputLines.last ?? ""
   }
 
-  /// What the next boot would set, or else what the kernel had.
-  private func hostSettings(of keys: [String]) throws(InstallerError) -> [Setting] {
-    let (own, noted): ([String: Setting], [Setting]) = (
-      try bootSettings(withReleases: false), try settings(in: Self.record)
-    )
+  /// Returns the running kernel's value of a setting, or `nil` if it is missing or can only be written.
+  private func readCurrentValue(of key: String) -> String? {
+    tree.readIfPossible(Self.path(of: key), limit: 1 << 16).map(Self.normalizeWhitespace)
+  }
+
+  /// Returns the host's value for each key that has one: the value in its own sysctl files, or else the saved value.
+  private func readHostSettings(for keys: [String]) throws(InstallerError) -> [Setting] {
+    let bootSettings = try readBootSettings(includingRelease: false)
+    let saved = try readSettings(in: Self.savedValuesPath)
     return keys.compactMap { key in
-      (own[Self.path(of: key)] ?? noted.first { $0.key == key }).map {
-        Setting(key: key, value: $0.value, file: $0.file)
-      }
+      let setting = bootSettings[Self.path(of: key)] ?? saved.first { $0.key == key }
+      return setting.map { Setting(key: key, value: $0.value, file: $0.file) }
     }
   }
 
-  private func keep(_ rows: [Setting]) throws(InstallerError) {
-    guard !rows.isEmpty else { return try tree.remove(Self.record) }
-    try tree.replace(Self.record, with: Array(Self.text(of: rows).utf8), mode: 0o644, owner: (0, 0))
+  /// Replaces the file of saved values, or deletes it if there are none.
+  private func writeSavedValues(_ settings: [Setting]) throws(InstallerError) {
+    guard !settings.isEmpty else { return try tree.remove(Self.savedValuesPath) }
+    let content = Array(Self.fileText(for: settings).utf8)
+    try tree.replace(Self.savedValuesPath, with: content, mode: 0o644, owner: (0, 0))
   }
 
-  private static func text(of rows: [Setting]) -> String { rows.map { "\($0.key) = \($0.value)\n" }.joined() }
+  /// Returns the text of a sysctl file with the given settings.
+  private static func fileText(for settings: [Setting]) -> String {
+    settings.map { "\($0.key) = \($0.value)\n" }.joined()
+  }
 
-  // MARK: For people
+  // MARK: Reports
 
-  /// The settings of a release that are not in effect, now or after a boot.
+  /// Returns the release's settings that have another value in the running kernel, or would have after a boot.
   func findLostSettings(of release: InstalledRelease) throws(InstallerError) -> [InstallerStatus.LostSetting]
   {
     guard !release.manifest.kernelSettings.isEmpty else { return [] }
-    let boot: [String: Setting] = try bootSettings(withReleases: true)
-    return try settings(in: NodePaths.stored(BundleManifest.HostChanges.kernelSettings, in: release.id))
-      .compactMap { own in
-        if let last = boot[Self.path(of: own.key)], last.value != own.value {
-          return .init(key: own.key, wanted: own.value, found: last.value, file: last.file)
-        }
-        guard let found = value(of: own.key), found != own.value else { return nil }
-        return .init(key: own.key, wanted: own.value, found: found)
+    let bootSettings = try readBootSettings(includingRelease: true)
+    let releaseFile = NodePaths.stored(BundleManifest.HostChanges.kernelSettings, in: release.id)
+    return try readSettings(in: releaseFile).compactMap { wanted in
+      if let atBoot = bootSettings[Self.path(of: wanted.key)], atBoot.value != wanted.value {
+        return .init(key: wanted.key, wanted: wanted.value, found: atBoot.value, file: atBoot.file)
       }
+      guard let current = readCurrentValue(of: wanted.key), current != wanted.value else { return nil }
+      return .init(key: wanted.key, wanted: wanted.value, found: current)
+    }
   }
 
-  /// A file that cannot be read fails the installation, so the plan may do without it.
-  func describeChanges(from old: [String], to new: [String], in plan: inout ReleasePlan) {
-    let (dropped, added): ([String], [String]) = (
-      old.filter { !new.contains($0) }, new.filter { !old.contains($0) }
-    )
+  /// Records in a plan which dropped settings stay or return to the host's values, and which added ones override the host's.
+  ///
+  /// Read errors are ignored here, because they fail the installation anyway.
+  func describeChanges(from oldKeys: [String], to newKeys: [String], in plan: inout ReleasePlan) {
+    let dropped = oldKeys.filter { !newKeys.contains($0) }
+    let added = newKeys.filter { !oldKeys.contains($0) }
     guard !dropped.isEmpty || !added.isEmpty else { return }
-    let own: [Setting] =
-      ignoringIOErrors { () throws(InstallerError) in try hostSettings(of: dropped + added) } ?? []
-    plan.stayingSettings = dropped.filter { key in !own.contains { $0.key == key } }
-    plan.returningSettings = own.filter { dropped.contains($0.key) }.map { "\($0.key) = \($0.value)" }
-    plan.overriddenSettings = own.filter { added.contains($0.key) && $0.file.hasPrefix("/etc/") }.map {
-      "\($0.key) in \($0.file)"
-    }
+    let hostSettings =
+      ignoringIOErrors { () throws(InstallerError) in try readHostSettings(for: dropped + added) } ?? []
+    let returning = hostSettings.filter { dropped.contains($0.key) }
+    let overridden = hostSettings.filter { added.contains($0.key) && $0.file.hasPrefix("/etc/") }
+    plan.stayingSettings = dropped.filter { key in !hostSettings.contains { $0.key == key } }
+    plan.returningSettings = returning.map { "\($0.key) = \($0.value)" }
+    plan.overriddenSettings = overridden.map { "\($0.key) in \($0.file)" }
   }
 }

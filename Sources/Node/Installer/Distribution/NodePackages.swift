@@ -1,212 +1,260 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// The packages of the running system. apt and dpkg do the work, through packages.sh.
+/// Queries and changes the packages of the running system. apt and dpkg do the work, through packages.sh.
 struct NodePackages {
-  private let tree: NodeTree
+  /// A release's source files for apt, each with its file name.
+  typealias Sources = [(name: String, text: [UInt8])]
 
-  /// The script's own records, and where it works.
-  static let stateDirectory: String = "var/lib/imagegen/packages"
-  static var enabledUnitsRecord: String { stateDirectory + "/units" }
-  private static let work: String = "run/imagegen/apt"
-
-  /// `nil` for a root that does not run, or has no apt.
-  init?(_ tree: NodeTree, root: String) {
-    guard root == "/",
-      (ignoringIOErrors { () throws(InstallerError) in try tree.resolved("usr/bin/apt-get") } ?? nil) != nil
-    else { return nil }
-    self.tree = tree
-  }
-
-  /// Whether a run was cut off before it had disabled what its packages enable.
-  var hasInterruptedInstallation: Bool {
-    (ignoringIOErrors { () throws(InstallerError) in try tree.status(Self.stateDirectory + "/before") } ?? nil)
-      != nil
-  }
-
-  func findMissing(among names: [String]) throws(InstallerError) -> [String] { try answer("missing", names) }
-
-  /// What apt would do to install packages, as far as its lists tell. They are read again before it does.
+  /// The side effects of an installation according to apt's current lists, which a real installation refreshes first.
   struct Forecast {
     var dependencies: [String] = []
     var removals: [String] = []
-    /// Why apt cannot tell.
+    /// The reason why apt could not simulate the installation.
     var errorMessage: String?
   }
 
-  func simulateInstallation(of names: [String]) -> Forecast {
-    guard !names.isEmpty else { return Forecast() }
-    let result: NodeRun = run(["simulate", "--"] + names, seconds: 120)
-    guard result.status == 0 else { return Forecast(errorMessage: Self.cause(of: result)) }
-    let packages = { (step: String) -> [String] in
-      Self.lines(of: result).filter { $0.hasPrefix(step) }.map { String($0.dropFirst(5)) }.sorted()
-    }
-    return Forecast(
-      dependencies: packages("Inst ").filter { !names.contains($0) }, removals: packages("Remv "))
+  /// The directory with the script's records.
+  static let stateDirectory: String = "var/lib/imagegen/packages"
+  /// The record of the units that packages had enabled, with lines of the form `LINK TARGET PACKAGE`.
+  static var enabledUnitsRecord: String { stateDirectory + "/units" }
+  private static let workDirectory: String = "run/imagegen/apt"
+
+  private let tree: NodeTree
+
+  /// Creates access to the packages, or returns `nil` if the root is not the running system or has no apt.
+  init?(_ tree: NodeTree, root: String) {
+    guard root == "/" else { return nil }
+    let hasApt = ignoringIOErrors { () throws(InstallerError) in try tree.resolved("usr/bin/apt-get") != nil }
+    guard hasApt == true else { return nil }
+    self.tree = tree
   }
 
-  static func conflictError(removing packages: [String], toInstall names: [String]) -> InstallerError {
-    let list: String = packages.joined(separator: ", ")
+  // MARK: Queries
+
+  /// Whether an installation was interrupted before it had disabled the units that its packages enable.
+  var hasInterruptedInstallation: Bool {
+    let hasMarker = ignoringIOErrors { () throws(InstallerError) in
+      try tree.status(Self.stateDirectory + "/before") != nil
+    }
+    return hasMarker ?? false
+  }
+
+  /// The units that a boot has started after an interrupted installation, and that the last `install` could not stop.
+  var unstoppedUnits: [String] { readNames(in: Self.workDirectory + "/unstopped") }
+
+  /// Returns whether a text is a package name under Debian Policy 5.6.1. The script uses names without quoting them.
+  static func isValidName(_ text: String) -> Bool {
+    let bytes = text.utf8
+    guard bytes.count > 1, isLowercaseOrDigit(bytes.first ?? 0), bytes.last != ASCII.hyphen else {
+      return false
+    }
+    return bytes.allSatisfy { byte in
+      isLowercaseOrDigit(byte) || byte == UInt8(ascii: "+") || byte == ASCII.hyphen || byte == ASCII.dot
+    }
+  }
+
+  private static func isLowercaseOrDigit(_ byte: UInt8) -> Bool {
+    ASCII.isDigit(byte) || (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(byte)
+  }
+
+  /// Returns the packages that are neither installed nor provided by an installed one.
+  func findMissing(among names: [String]) throws(InstallerError) -> [String] {
+    try runQuery("missing", arguments: names)
+  }
+
+  /// Returns the other packages that apt would install and remove in order to install the given ones.
+  func simulateInstallation(of names: [String]) -> Forecast {
+    guard !names.isEmpty else { return Forecast() }
+    let result = runScript(arguments: ["simulate", "--"] + names)
+    guard result.status == 0 else { return Forecast(errorMessage: Self.errorMessage(of: result)) }
+    func packages(listedAfter prefix: String) -> [String] {
+      result.outputLines.filter { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.utf8.count)) }
+        .sorted()
+    }
+    return Forecast(
+      dependencies: packages(listedAfter: "Inst ").filter { !names.contains($0) },
+      removals: packages(listedAfter: "Remv "))
+  }
+
+  /// Returns the files that are unchanged since a package created them. A file that cannot be checked counts as edited.
+  func findPristineFiles(among paths: [String]) -> Set<String> {
+    guard !paths.isEmpty else { return [] }
+    let result = runScript(arguments: ["pristine"] + paths.map { "/" + $0 })
+    return Set(result.outputLines.map { String($0.dropFirst()) })
+  }
+
+  /// Returns the sorted packages whose upgrade may restart the units that the given files define.
+  func findPackages(restartingUnitsAt paths: [String]) throws(InstallerError) -> [String] {
+    Set(try runQuery("restarters", arguments: paths.map { "/" + $0 })).filter(Self.isValidName).sorted()
+  }
+
+  /// Returns the links with which the packages had enabled units, as targets by the link's path.
+  func enablingLinks(of packages: [String]) -> [String: String] {
+    var links: [String: String] = [:]
+    for fields in tree.readWords(in: Self.enabledUnitsRecord)
+    where fields.count == 3 && packages.contains(fields[2]) {
+      links[fields[0]] = fields[1]
+    }
+    return links
+  }
+
+  /// Throws if apt cannot read the sources together with the host's own, to which a package's script may add at any time.
+  func validateSources(_ sources: Sources) throws(InstallerError) {
+    guard !sources.isEmpty else { return }
+    try prepareWorkDirectory(with: sources, keepingLog: true)
+    let result = runScript(arguments: ["sources"])
+    if result.status == 0 { return }
+    let cause = Self.errorMessage(of: result)
+    guard let hostFile = result.outputLines.dropFirst().first else {
+      throw InstallerError(
+        rule: .package, "apt cannot read its sources: " + cause,
+        help: "correct the sources in /etc/apt on the node, or `repositories`")
+    }
+    throw InstallerError(
+      rule: .package, "\(hostFile) conflicts with a repository of the release: " + cause,
+      help: "remove that source from \(hostFile) on the node, or the repository from `repositories`")
+  }
+
+  // MARK: Changes
+
+  /// Installs packages for a release, using its sources. Throws if apt would remove a package without the release's consent.
+  func install(_ names: [String], for manifest: BundleManifest, sources: Sources) throws(InstallerError) {
+    let paths = manifest.files.map { $0.path } + manifest.host.madeFiles + manifest.secrets.map { $0.path }
+    try prepareWorkDirectory(with: sources)
+    try writeWorkFile(named: "removable", lines: manifest.host.removable.filter(Self.isValidName))
+    try writeWorkFile(named: "paths", lines: paths.filter { !$0.hasPrefix("etc/") }.map { "/" + $0 })
+    let result = runScript(arguments: ["in_unit", "install"] + names, timeoutSeconds: 3600)
+    if result.status == 0 { return }
+    let conflicts = readNames(in: Self.workDirectory + "/conflicts")
+    guard conflicts.isEmpty else { throw Self.conflictError(removing: conflicts.sorted(), toInstall: names) }
+    let operation = names.isEmpty ? "read the repositories" : "install " + names.joined(separator: ", ")
+    throw makeAptError(failedTo: operation, result: result)
+  }
+
+  /// Upgrades the node's packages. Returns which were upgraded or kept back, and which repositories could not be read.
+  func upgrade() throws(InstallerError) -> UpgradeResult {
+    try prepareWorkDirectory(with: [])
+    let result = runScript(arguments: ["in_unit", "upgrade"], timeoutSeconds: 3600)
+    guard result.status == 0 else { throw makeAptError(failedTo: "upgrade", result: result) }
+    return readUpgradeResult()
+  }
+
+  /// Marks a release's packages as manually installed, which protects them from `apt-get autoremove`.
+  ///
+  /// Packages that were automatic before become so again once the release no longer names them.
+  func markPackagesAsManual(for manifest: BundleManifest?) throws(InstallerError) {
+    let tools = (manifest?.commands ?? []).compactMap { BundleManifest.HostChanges.tools[$0] }
+    let names = (manifest?.host.packages ?? []).filter(Self.isValidName) + tools
+    guard !names.isEmpty || !tree.readWords(in: Self.stateDirectory + "/claimed").isEmpty else { return }
+    let result = runScript(arguments: ["claim"] + names)
+    guard result.status == 0 else {
+      throw InstallerError(
+        rule: .package, "apt cannot mark the packages of the release: " + Self.errorMessage(of: result))
+    }
+  }
+
+  /// Lets `apt-get autoremove` take the packages that imagegen has installed and that none of the releases names.
+  func markPackagesAsAutomatic(notUsedBy releases: [BundleManifest]) {
+    let used: [String] = releases.flatMap { $0.host.packages } + BundleManifest.HostChanges.tools.values
+    let unused = readNames(in: Self.stateDirectory + "/installed").filter { !used.contains($0) }
+    if !unused.isEmpty { _ = runScript(arguments: ["forget"] + unused) }
+  }
+
+  // MARK: Errors
+
+  /// Returns the error for packages that apt can install only by removing others.
+  static func conflictError(removing conflicts: [String], toInstall names: [String]) -> InstallerError {
+    let list = conflicts.joined(separator: ", ")
     return InstallerError(
       rule: .package, "apt cannot install \(names.joined(separator: ", ")) without removing \(list)",
       help: "to allow that, add `replaces-packages: [\(list)]` beside `packages` in the profile")
   }
 
-  /// Those of the files that are as their packages have made them. One that cannot be judged counts as edited.
-  func findPristineFiles(among paths: [String]) -> Set<String> {
-    guard !paths.isEmpty else { return [] }
-    let result: NodeRun = run(["pristine"] + paths.map { "/" + $0 }, seconds: 120)
-    return Set(Self.lines(of: result).map { String($0.dropFirst()) })
-  }
-
-  /// The packages whose upgrade may restart the units of these files.
-  func findPackages(restartingUnitsAt paths: [String]) throws(InstallerError) -> [String] {
-    Set(try answer("restarters", paths.map { "/" + $0 })).filter(Self.isValidName).sorted()
-  }
-
-  /// The links with which these packages had enabled units, by path.
-  func enablingLinks(of names: [String]) -> [String: String] {
-    var links: [String: String] = [:]
-    for words in tree.readWords(in: Self.enabledUnitsRecord)
-    where words.count == 3 && names.contains(words[2]) {
-      links[words[0]] = words[1]
+  /// Returns the error for a failed run of apt. If a disk is full, it reports that instead of apt's message.
+  private func makeAptError(failedTo operation: String, result: NodeRun) -> InstallerError {
+    // On a full disk, apt blames signatures, and the shell reports an I/O error.
+    let diskFullError = ignoringIOErrors { () throws(InstallerError) in
+      try DiskReserve(tree: tree).diskFullError(
+        forFileCount: 256, in: ["var/lib", "var/cache", "usr", "tmp"])
     }
-    return links
-  }
-
-  /// A release's sources of apt, by the name of the file.
-  typealias Sources = [(name: String, text: [UInt8])]
-
-  func install(_ names: [String], for manifest: BundleManifest, sources: Sources) throws(InstallerError) {
-    let paths: [String] =
-      manifest.files.map { $0.path } + manifest.host.madeFiles + manifest.secrets.map { $0.path }
-    try prepare(sources)
-    try write(manifest.host.removable.filter(Self.isValidName), to: "removable")
-    try write(paths.filter { !$0.hasPrefix("etc/") }.map { "/" + $0 }, to: "paths")
-    let result: NodeRun = run(["in_unit", "install"] + names, seconds: 3600)
-    guard result.status != 0 else { return }
-    let conflicts: [String] = tree.readWords(in: Self.work + "/conflicts").flatMap { $0 }
-    guard conflicts.isEmpty else { throw Self.conflictError(removing: conflicts.sorted(), toInstall: names) }
-    throw failure(
-      result, toDo: names.isEmpty ? "read the repositories" : "install " + names.joined(separator: ", "))
-  }
-
-  /// The units that a boot has started after an interrupted run, and that the last `install` could not stop.
-  var unstoppedUnits: [String] { tree.readWords(in: Self.work + "/unstopped").flatMap { $0 } }
-
-  /// Refuses sources that apt could not read beside the host's own. A package's script may add one of those at any time.
-  func validateSources(_ sources: Sources) throws(InstallerError) {
-    guard !sources.isEmpty else { return }
-    try prepare(sources, keepsLog: true)
-    let result: NodeRun = run(["sources"], seconds: 120)
-    guard result.status != 0 else { return }
-    let file: String? = Self.lines(of: result).dropFirst().first
-    throw InstallerError(
-      rule: .package,
-      (file.map { "\($0) conflicts with a repository of the release" } ?? "apt cannot read its sources")
-        + ": " + Self.cause(of: result),
-      help: file.map { "remove that source from \($0) on the node, or the repository from `repositories`" }
-        ?? "correct the sources in /etc/apt on the node, or `repositories`")
-  }
-
-  func upgrade() throws(InstallerError) -> UpgradeResult {
-    try prepare([])
-    let run: NodeRun = run(["in_unit", "upgrade"], seconds: 3600)
-    guard run.status == 0 else { throw failure(run, toDo: "upgrade") }
-    var result: UpgradeResult = UpgradeResult()
-    for words in tree.readWords(in: Self.work + "/result") where words.count > 1 {
-      guard words[0] != "unread", words.count > 2 else {
-        result.unread.append(words[1])
-        continue
-      }
-      let package: UpgradeResult.Package = .init(
-        name: words[1], from: words.dropFirst(3).first, to: words[2], isHeld: words[0] == "held")
-      if words[0] == "upgraded" { result.upgraded.append(package) } else { result.keptBack.append(package) }
+    if let error = diskFullError ?? nil {
+      return error.replacing(message: "apt cannot \(operation), and " + error.message)
     }
-    return result
+    return InstallerError(
+      rule: .package, "apt cannot \(operation): \(Self.errorMessage(of: result))",
+      help: "correct the profile or the node (its /\(Self.workDirectory)/log has apt's output)")
   }
 
-  /// Keeps the packages of the active release from `apt-get autoremove`. Those that were automatic before become so again when
-  /// it no longer names them.
-  func markPackagesAsManual(for manifest: BundleManifest?) throws(InstallerError) {
-    let tools: [String] = (manifest?.commands ?? []).compactMap { BundleManifest.HostChanges.tools[$0] }
-    let names: [String] = (manifest?.host.packages ?? []).filter(Self.isValidName) + tools
-    guard !names.isEmpty || !records("claimed").isEmpty else { return }
-    let result: NodeRun = run(["claim"] + names, seconds: 120)
-    guard result.status != 0 else { return }
-    throw InstallerError(
-      rule: .package, "apt cannot mark the packages of the release: " + Self.cause(of: result))
+  /// Returns the first line that a failed script printed, or else its exit status.
+  private static func errorMessage(of result: NodeRun) -> String {
+    result.outputLines.first ?? "status \(result.status)"
   }
 
-  /// Marks as automatically installed what imagegen has installed, and none of these releases has.
-  func markPackagesAsAutomatic(notUsedBy releases: [BundleManifest]) {
-    let wanted: [String] = releases.flatMap { $0.host.packages } + BundleManifest.HostChanges.tools.values
-    let names: [String] = records("installed").flatMap { $0 }.filter { !wanted.contains($0) }
-    if !names.isEmpty { _ = run(["forget"] + names, seconds: 120) }
-  }
+  // MARK: The script
 
-  /// Debian Policy 5.6.1. The script's words are not quoted.
-  static func isValidName(_ text: String) -> Bool {
-    text.utf8.count > 1 && text.utf8.first ?? 0 >= 48 && text.utf8.last != 45
-      && text.utf8.allSatisfy {
-        (48...57).contains($0) || (97...122).contains($0) || $0 == 43 || $0 == 45 || $0 == 46
-      }
-  }
-
-  private func prepare(_ sources: Sources, keepsLog: Bool = false) throws(InstallerError) {
-    // A unit that an interrupted run has left behind still works in this directory.
+  /// Clears the script's work directory and writes the script and the sources into it.
+  ///
+  /// With `keepingLog`, it clears only the previous sources.
+  private func prepareWorkDirectory(with sources: Sources, keepingLog: Bool = false) throws(InstallerError) {
+    // The unit of an interrupted run may still be using the directory.
     while ServiceManager(calls: tree.calls, root: "/").state(of: "imagegen-packages.service") == "activating"
     {
       tree.calls.pause(milliseconds: 1000)
     }
-    try tree.removeTree(keepsLog ? Self.work + "/sources" : Self.work)
-    try tree.makeDirectories(Self.work + "/sources")
-    try tree.writeVolatile(Resource.packages, to: Self.work + "/packages.sh")
+    let sourcesDirectory = Self.workDirectory + "/sources"
+    try tree.removeTree(keepingLog ? sourcesDirectory : Self.workDirectory)
+    try tree.makeDirectories(sourcesDirectory)
+    try tree.writeVolatile(Resource.packages, to: Self.workDirectory + "/packages.sh")
     for (name, text) in sources {
-      try tree.writeVolatile(String(decoding: text, as: UTF8.self), to: "\(Self.work)/sources/\(name)")
+      try tree.writeVolatile(String(decoding: text, as: UTF8.self), to: sourcesDirectory + "/" + name)
     }
   }
 
-  private func write(_ lines: [String], to name: String) throws(InstallerError) {
-    _ = try tree.writeVolatile(lines.map { $0 + "\n" }.joined(), to: Self.work + "/" + name)
+  /// Writes an input file for the script into its work directory.
+  private func writeWorkFile(named name: String, lines: [String]) throws(InstallerError) {
+    try tree.writeVolatile(lines.map { $0 + "\n" }.joined(), to: Self.workDirectory + "/" + name)
   }
 
-  private func failure(_ result: NodeRun, toDo what: String) -> InstallerError {
-    // On a full disk, apt blames signatures, and the shell reports an I/O error.
-    let shortage: InstallerError?? = ignoringIOErrors { () throws(InstallerError) in
-      try DiskReserve(tree: tree).diskFullError(
-        forFileCount: 256, in: ["var/lib", "var/cache", "usr", "tmp"])
+  /// Returns all words in a file of package or unit names, or nothing if it cannot be read.
+  private func readNames(in path: String) -> [String] { tree.readWords(in: path).flatMap { $0 } }
+
+  /// Parses the file that an upgrade leaves, whose lines are `upgraded|kept|held PACKAGE NEW [OLD]` or `unread URL`.
+  private func readUpgradeResult() -> UpgradeResult {
+    var result = UpgradeResult()
+    for fields in tree.readWords(in: Self.workDirectory + "/result") where fields.count > 1 {
+      let outcome = fields[0]
+      guard outcome != "unread", fields.count > 2 else {
+        result.unread.append(fields[1])
+        continue
+      }
+      let package = UpgradeResult.Package(
+        name: fields[1], from: fields.dropFirst(3).first, to: fields[2], isHeld: outcome == "held")
+      if outcome == "upgraded" {
+        result.upgraded.append(package)
+      } else {
+        result.keptBack.append(package)
+      }
     }
-    if let error = shortage ?? nil {
-      return error.replacing(message: "apt cannot \(what), and " + error.message)
+    return result
+  }
+
+  /// Runs an action of the script that queries dpkg, and returns its lines. Without arguments, it runs nothing.
+  private func runQuery(_ action: String, arguments: [String]) throws(InstallerError) -> [String] {
+    guard !arguments.isEmpty else { return [] }
+    let result = runScript(arguments: [action] + arguments)
+    guard result.status == 0 else {
+      throw InstallerError(
+        rule: .package, "dpkg cannot list the installed packages: " + Self.errorMessage(of: result),
+        help: "repair the node until `dpkg-query -W` works")
     }
-    return InstallerError(
-      rule: .package, "apt cannot \(what): \(Self.cause(of: result))",
-      help: "correct the profile or the node (its /\(Self.work)/log has apt's output)")
+    return result.outputLines
   }
 
-  private func answer(_ verb: String, _ words: [String]) throws(InstallerError) -> [String] {
-    guard !words.isEmpty else { return [] }
-    let result: NodeRun = run([verb] + words, seconds: 120)
-    guard result.status != 0 else { return Self.lines(of: result) }
-    throw InstallerError(
-      rule: .package, "dpkg cannot list the installed packages: " + Self.cause(of: result),
-      help: "repair the node until `dpkg-query -W` works")
-  }
-
-  private static func lines(of result: NodeRun) -> [String] {
-    result.output.split(separator: 10).map { String(decoding: $0, as: UTF8.self) }
-  }
-
-  private static func cause(of result: NodeRun) -> String {
-    lines(of: result).first ?? "status \(result.status)"
-  }
-
-  private func run(_ words: [String], seconds: Int) -> NodeRun {
+  /// Runs packages.sh, and returns its exit status and output.
+  private func runScript(arguments: [String], timeoutSeconds: Int = 120) -> NodeRun {
     tree.calls.run(
-      ["sh", "-c", Resource.packages, "packages"] + words, input: [], outputLimit: 1 << 18,
-      milliseconds: seconds * 1000)
+      ["sh", "-c", Resource.packages, "packages"] + arguments, input: [], outputLimit: 1 << 18,
+      milliseconds: timeoutSeconds * 1000)
   }
-
-  private func records(_ name: String) -> [[String]] { tree.readWords(in: Self.stateDirectory + "/" + name) }
 }
