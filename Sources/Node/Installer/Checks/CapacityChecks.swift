@@ -106,10 +106,8 @@ final class CapacityChecks: NodeCheck {
   /// Checks that the machine has the planned memory (proc(5), meminfo).
   private func checkMemory() throws(InstallerError) {
     let text = try tree.read("proc/meminfo", limit: 1 << 16) ?? []
-    guard
-      let line = text.split(separator: ASCII.newline).first(where: {
-        $0.starts(with: Array("MemTotal:".utf8))
-      }),
+    let lines = text.split(separator: ASCII.newline)
+    guard let line = lines.first(where: { $0.starts(with: Array("MemTotal:".utf8)) }),
       let kilobytes = Int(String(decoding: line.filter(ASCII.isDigit), as: UTF8.self))
     else { return }
     let total = kilobytes.multipliedReportingOverflow(by: 1024)

@@ -6,82 +6,30 @@ internal import InstallerCalls
 /// Checks that the secrets are present and private, and that the certificates are valid and those of the build.
 final class CertificateChecks: NodeCheck {
   /// Runs the checks. Renewed certificates are newer than the bundle, so their fingerprints are not compared.
-  func run(isRenewal areRenewed: Bool = false) throws(InstallerError) {
+  func run(isRenewal: Bool = false) throws(InstallerError) {
     let accounts = try Accounts(tree)
-    var found: [String: [UInt8]] = [:]
+    var secretsByPath: [String: [UInt8]] = [:]
     for secret in manifest.secrets {
-      guard let bytes = try material(secret, accounts) else { continue }
-      found[secret.path] = bytes
-      if !areRenewed, let fingerprint = secret.fingerprint, Self.certificateDigest(bytes) != fingerprint {
+      guard let text = try readSecret(secret, accounts: accounts) else { continue }
+      secretsByPath[secret.path] = text
+      if !isRenewal, let fingerprint = secret.fingerprint, Self.fingerprint(of: text) != fingerprint {
         addFinding(
           .certificate, "the certificate is not the one that the bundle was built with", subject: secret.path,
           help: "pass the secrets of the same build with --secrets")
       }
-      if !secret.isPrivate,
-        let window = PEM.firstCertificate(in: bytes).flatMap({ CertificateValidity(der: $0) })
-      {
-        valid(window, secret.path)
-      }
+      if !secret.isPrivate { checkValidityPeriod(of: text, at: secret.path) }
     }
     for secret in manifest.secrets {
-      guard let wanted = secret.certificate, let text = found[secret.path] else { continue }
-      suits(wanted, text, found, secret.path)
+      guard let requirements = secret.certificate else { continue }
+      checkCertificate(at: secret.path, in: secretsByPath, against: requirements)
     }
   }
 
-  /// A certificate is what peers ask for: by name, by usage, from the authority that they trust, with its own key.
-  private func suits(
-    _ wanted: BundleManifest.Certificate, _ text: [UInt8], _ found: [String: [UInt8]], _ path: String
-  ) {
-    guard let content = PEM.firstCertificate(in: text).flatMap({ CertificateContent(der: $0) }) else {
-      return addFinding(
-        .certificate, "no certificate", subject: path,
-        help: "pass the secrets of the same build with --secrets")
-    }
-    let help = "run `imagegen secrets`, then pass the new files with --secrets"
-    for name in wanted.names where !content.covers(name) {
-      addFinding(
-        .certificateNames, "the certificate does not cover \(name), which peers use for this node",
-        subject: path,
-        help: help)
-    }
-    for usage in wanted.usages where !content.allowsUsage(usage) {
-      addFinding(
-        .certificateNames, "the certificate does not allow use as a \(usage)", subject: path, help: help)
-    }
-    if let authority = wanted.authority.flatMap({ found[$0] }).flatMap({ PEM.firstCertificate(in: $0) })
-      .flatMap({ CertificateContent(der: $0) }), !content.isIssued(by: authority)
-    {
-      addFinding(
-        .authority, "the certificate was not issued by CA /\(wanted.authority ?? "")", subject: path,
-        help: help)
-    }
-    if let key = wanted.key.flatMap({ found[$0] }).flatMap({ PEM.firstPrivateKey(in: $0) }),
-      !content.matches(privateKey: key)
-    {
-      addFinding(.keyPair, "/\(wanted.key ?? "") does not match the certificate", subject: path, help: help)
-    }
-  }
-
-  private func valid(_ window: CertificateValidity, _ path: String) {
-    let now = tree.calls.seconds()
-    if now < window.notBefore {
-      addFinding(
-        .validity,
-        "the certificate is not valid before \(Timestamp(secondsSince1970: window.notBefore).text)",
-        subject: path)
-    }
-    if now > window.notAfter {
-      addFinding(
-        .validity, "the certificate expired \(Timestamp(secondsSince1970: window.notAfter).text)",
-        subject: path,
-        help: "renew the certificate and build the bundle again")
-    }
-  }
-
-  /// A secret's bytes; what is wrong with how it is kept is said.
-  private func material(
-    _ secret: BundleManifest.Secret, _ accounts: Accounts
+  /// Returns a secret's content from the new secrets, or else the active release, or else a file of the host.
+  ///
+  /// It adds a finding if the secret is missing, or if a private file of the host has the wrong owner or mode.
+  private func readSecret(
+    _ secret: BundleManifest.Secret, accounts: Accounts
   ) throws(InstallerError) -> [UInt8]? {
     if let bytes = inspection.newSecrets[secret.path] { return bytes }
     if let active, active.secrets.contains(secret.path) {
@@ -93,19 +41,74 @@ final class CertificateChecks: NodeCheck {
         help: "pass it with --secrets DIR, a directory that mirrors the node's paths")
       return nil
     }
-    let owner = accounts.owner(named: secret.owner)
-    if secret.isPrivate,
-      status.mode & ~UInt32(secret.mode) & 0o777 != 0 || owner.map({ $0.user != status.owner }) ?? true
-    {
-      addFinding(
-        .secretMode, "the secret must belong to \(secret.owner) and be unreadable for other users",
-        subject: secret.path)
+    if secret.isPrivate {
+      let hasExtraPermissions = status.mode & ~UInt32(secret.mode) & 0o777 != 0
+      if hasExtraPermissions || accounts.owner(named: secret.owner)?.user != status.owner {
+        addFinding(
+          .secretMode, "the secret must belong to \(secret.owner) and be unreadable for other users",
+          subject: secret.path)
+      }
     }
     return try tree.read(secret.path, limit: SecretDirectory.fileSizeLimit)
   }
 
-  /// SHA-256 of the DER of the first certificate in a PEM text.
-  static func certificateDigest(_ text: [UInt8]) -> SHA256Digest? {
+  /// Checks that the first certificate in a PEM text, if there is one, is valid at the current time.
+  private func checkValidityPeriod(of text: [UInt8], at path: String) {
+    guard let der = PEM.firstCertificate(in: text), let validity = CertificateValidity(der: der) else {
+      return
+    }
+    let now = tree.calls.seconds()
+    if now < validity.notBefore {
+      let start = Timestamp(secondsSince1970: validity.notBefore).text
+      addFinding(.validity, "the certificate is not valid before \(start)", subject: path)
+    }
+    if now > validity.notAfter {
+      let end = Timestamp(secondsSince1970: validity.notAfter).text
+      addFinding(
+        .validity, "the certificate expired \(end)", subject: path,
+        help: "renew the certificate and build the bundle again")
+    }
+  }
+
+  /// Checks that a certificate has the names, usages and issuer that peers expect, and matches its private key.
+  private func checkCertificate(
+    at path: String, in secretsByPath: [String: [UInt8]], against requirements: BundleManifest.Certificate
+  ) {
+    guard let text = secretsByPath[path] else { return }
+    guard let certificate = Self.parseFirstCertificate(in: text) else {
+      return addFinding(
+        .certificate, "no certificate", subject: path,
+        help: "pass the secrets of the same build with --secrets")
+    }
+    let help = "run `imagegen secrets`, then pass the new files with --secrets"
+    for name in requirements.names where !certificate.covers(name) {
+      addFinding(
+        .certificateNames, "the certificate does not cover \(name), which peers use for this node",
+        subject: path, help: help)
+    }
+    for usage in requirements.usages where !certificate.allowsUsage(usage) {
+      addFinding(
+        .certificateNames, "the certificate does not allow use as a \(usage)", subject: path, help: help)
+    }
+    if let authorityPath = requirements.authority, let authorityText = secretsByPath[authorityPath],
+      let authority = Self.parseFirstCertificate(in: authorityText), !certificate.isIssued(by: authority)
+    {
+      addFinding(
+        .authority, "the certificate was not issued by CA /\(authorityPath)", subject: path, help: help)
+    }
+    if let keyPath = requirements.key, let keyText = secretsByPath[keyPath],
+      let key = PEM.firstPrivateKey(in: keyText), !certificate.matches(privateKey: key)
+    {
+      addFinding(.keyPair, "/\(keyPath) does not match the certificate", subject: path, help: help)
+    }
+  }
+
+  private static func parseFirstCertificate(in pemText: [UInt8]) -> CertificateContent? {
+    PEM.firstCertificate(in: pemText).flatMap { CertificateContent(der: $0) }
+  }
+
+  /// Returns the SHA-256 digest of the first certificate in a PEM text, taken over its DER encoding.
+  private static func fingerprint(of text: [UInt8]) -> SHA256Digest? {
     PEM.firstCertificate(in: text).map { SHA256.digest(of: $0) }
   }
 }

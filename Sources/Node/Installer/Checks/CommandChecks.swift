@@ -18,33 +18,40 @@ final class CommandChecks: NodeCheck {
     }
     var units: [UnitSettings] = []
     for name in pathsByUnit.keys.sorted() {
-      let paths = pathsByUnit[name] ?? []
-      var unit = UnitSettings(name: name)
-      // The unit of a package has variables of its own.
-      unit.hasUnknownVariables = !UnitText.isUnit(paths[0])
-      for path in paths { unit.addUnitFile(inspection.texts[path] ?? []) }
-      for file in unit.environmentFiles {
-        try readEnvironmentFile(file, into: &unit, subject: paths[0], in: files)
-      }
-      let trust = try inspection.pathTrust(for: unit, in: files)
-      for path in paths {
-        for (key, value) in UnitText.assignments(inspection.texts[path] ?? []) {
-          if key == "Environment" { try checkVariables(in: value, subject: path, trust: trust) }
-          guard UnitSettings.isCommand(key) else { continue }
-          checkVariablesAreDefined(in: value, directive: key, of: unit, subject: path)
-          try checkProgram(of: value, subject: path, trust: trust)
-        }
-      }
-      units.append(unit)
+      units.append(try checkUnit(named: name, definedAt: pathsByUnit[name] ?? [], in: files))
     }
     return units
   }
 
+  /// Checks the commands and variables in a unit's file and drop-ins, and returns the unit's settings.
+  private func checkUnit(
+    named name: String, definedAt paths: [String], in files: PlannedFileSystem
+  ) throws(InstallerError) -> UnitSettings {
+    var unit = UnitSettings(name: name)
+    // The unit of a package has variables of its own.
+    unit.hasUnknownVariables = !UnitText.isUnit(paths[0])
+    for path in paths { unit.addUnitFile(inspection.texts[path] ?? []) }
+    for file in unit.environmentFiles {
+      try readEnvironmentFile(file, into: &unit, subject: paths[0], in: files)
+    }
+    let trust = try inspection.pathTrust(for: unit, in: files)
+    for path in paths {
+      for (key, value) in UnitText.assignments(inspection.texts[path] ?? []) {
+        if key == "Environment" { try checkVariables(in: value, subject: path, trust: trust) }
+        guard UnitSettings.isCommand(key) else { continue }
+        checkVariablesAreDefined(in: value, directive: key, of: unit, subject: path)
+        try checkProgram(of: value, subject: path, trust: trust)
+      }
+    }
+    return unit
+  }
+
+  /// Adds the variables of an `EnvironmentFile=` to a unit, or adds a finding if a required file is missing.
   private func readEnvironmentFile(
     _ value: String, into unit: inout UnitSettings, subject: String, in files: PlannedFileSystem
   ) throws(InstallerError) {
     let path = value.removingPrefix("-") ?? value
-    // The checks of secrets say whether it is there, and no command line may use its variables.
+    // `CertificateChecks` reports a missing secret, and no command line may use its variables.
     if manifest.secrets.contains(where: { "/" + $0.path == path }) { return }
     let isPattern = path.utf8.contains { "%*?[".utf8.contains($0) }
     guard !isPattern, !manifest.host.madeFiles.contains(String(path.dropFirst())) else {
@@ -56,8 +63,7 @@ final class CommandChecks: NodeCheck {
     case .bundleFile(let file):
       unit.addEnvironmentFile(try bundle?.text(of: file, limit: UnitText.limit) ?? [])
     case .hostFile:
-      unit.addEnvironmentFile(
-        try tree.read(location.path, limit: UnitText.limit) ?? [])
+      unit.addEnvironmentFile(try tree.read(location.path, limit: UnitText.limit) ?? [])
     case .treeFile:
       unit.hasUnknownVariables = true
     case .directory, .link, nil:
@@ -67,6 +73,7 @@ final class CommandChecks: NodeCheck {
     }
   }
 
+  /// Checks that an `Environment=` line neither injects code nor sets an unsafe library search path.
   private func checkVariables(in line: String, subject: String, trust: PathTrust) throws(InstallerError) {
     for (name, value) in UnitSettings.variables(in: line) {
       if Self.codeLoadingVariables.contains(name) {
@@ -83,6 +90,7 @@ final class CommandChecks: NodeCheck {
     }
   }
 
+  /// Checks that the unit or systemd defines each `${NAME}` in a command line.
   private func checkVariablesAreDefined(
     in command: String, directive: String, of unit: UnitSettings, subject: String
   ) {
@@ -95,6 +103,7 @@ final class CommandChecks: NodeCheck {
     }
   }
 
+  /// Checks that the program of a command line exists, and is not in an unsafe temporary or home directory.
   private func checkProgram(of command: String, subject: String, trust: PathTrust) throws(InstallerError) {
     let (program, isOptional) = UnitSettings.program(of: command)
     if PathTrust.isTemporary(program) || program.isPath(within: "/home"),

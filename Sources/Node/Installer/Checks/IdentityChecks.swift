@@ -53,6 +53,7 @@ final class IdentityChecks: NodeCheck {
       help: "install the bundle built for this node, or write FLEET/NODE to /etc/imagegen/node")
   }
 
+  /// Checks that the node runs the bundle's distribution, in the required version or a later one.
   private func checkOperatingSystem() throws(InstallerError) {
     let target = manifest.target
     let fields = try readOSRelease()

@@ -121,7 +121,8 @@ final class Inspection {
   }
 
   private func discardFindingsThatPackagesMayFix() {
-    let isPremature = { (finding: InstallerError) in Self.rulesFixedByPackages.contains { $0 == finding.rule }
+    let isPremature = { (finding: InstallerError) in
+      Self.rulesFixedByPackages.contains { $0 == finding.rule }
     }
     findings.removeAll(where: isPremature)
     warnings.removeAll(where: isPremature)

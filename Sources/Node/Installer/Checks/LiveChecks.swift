@@ -4,14 +4,16 @@ internal import InstallerCalls
 
 /// Checks the ports, addresses, clock and peers of the running system.
 final class LiveChecks: NodeCheck {
+  private static let connectTimeoutMilliseconds: Int = 1000
+
   func run() throws(InstallerError) {
     try checkPorts()
     try checkAddresses()
     checkClock()
-    try checkPeers()
+    checkPeers()
   }
 
-  /// The clock is right enough to judge certificates by.
+  /// Checks that the clock is synchronised and not before the release date, because certificates depend on it.
   private func checkClock() {
     if tree.calls.seconds() < manifest.epoch {
       addFinding(
@@ -26,60 +28,29 @@ final class LiveChecks: NodeCheck {
     }
   }
 
-  /// Units of packages that only the active release runs. Those of the host, and of a package that stays, go on.
-  private var stoppingPackageUnits: [String] {
-    guard let active else { return [] }
-    let enabled: [String: String] =
-      context.findPackageManager()?.enablingLinks(of: manifest.host.packages) ?? [:]
-    let staying: [String] =
-      tree.readWords(in: NodePaths.hostUnits).flatMap { $0 }
-      + enabled.keys.map { NodePaths.lastComponent(of: $0) }
-    let existing: [String] = active.manifest.units.filter { $0.isExisting }.map { $0.name }
-    return (existing + active.packageUnits).filter { name in
-      !staying.contains(name) && !manifest.units.contains { $0.name == name }
-    }
-  }
+  // MARK: Ports and addresses
 
-  /// Ports are free, or held by units that the bundle replaces.
+  /// Checks that each port of the release is free, or held by a unit that the release runs or stops.
   private func checkPorts() throws(InstallerError) {
-    let held = try ListeningSockets.find(in: tree) { transport, number in
+    let sockets = try ListeningSockets.find(in: tree) { transport, number in
       manifest.ports.contains { $0.number == number && $0.transport == transport }
     }
-    var told = Set<String>()
-    let stopping: [String] = held.isEmpty ? [] : stoppingPackageUnits
-    for socket in held {
-      guard
-        let port = manifest.ports.first(where: {
-          $0.number == socket.port && $0.transport == socket.transport
-        })
-      else { continue }
+    guard !sockets.isEmpty else { return }
+    let stoppingUnits = findStoppingPackageUnits()
+    var reportedPorts: Set<String> = []
+    for socket in sockets {
+      let port = manifest.ports.first { $0.number == socket.port && $0.transport == socket.transport }
+      guard let port else { continue }
       // A listener on the loopback interface, such as systemd-resolved, leaves the node's other addresses free.
-      if socket.isLoopback, let address = port.address, !address.hasPrefix("127."),
-        !["0.0.0.0", "::", "::1"].contains(address)
-      {
-        continue
-      }
-      let existing: [String] = manifest.units.filter { $0.isExisting && $0.name == port.unit }.map { $0.name }
-      let owner: String? = (try? socket.findOwningUnit(among: existing + stopping, in: tree)) ?? socket.owner
-      // systemd itself has the socket of a socket unit open.
-      let isActivated: Bool = (active?.manifest.ports ?? []).contains { former in
-        former.number == port.number && former.transport == port.transport && former.socket != nil
-          && owner == "init.scope"
-      }
-      // What the release stops gives up its ports before anything starts.
-      let leaving = (active?.manifest.units ?? []).filter { !$0.isExisting }
-      let ours =
-        (manifest.host.masks + stopping + tree.readWords(in: NodePaths.removedUnits).flatMap { $0 }).contains
-      {
-        $0 == owner
-      }
-        || (manifest.units + leaving).contains { unit in
-          owner == unit.name || unit.startedNames.contains { $0 == owner }
-        }
-      guard !ours, !isActivated, told.insert("\(port.transport) \(port.number)").inserted else { continue }
+      if socket.isLoopback, let address = port.address, !Self.isLoopbackOrWildcard(address) { continue }
+      let existingUnits = manifest.units.filter { $0.isExisting && $0.name == port.unit }.map { $0.name }
+      let owner = (try? socket.findOwningUnit(among: existingUnits + stoppingUnits, in: tree)) ?? socket.owner
+      if isRunOrStoppedByRelease(owner, stoppingPackageUnits: stoppingUnits) { continue }
+      // systemd itself holds the socket of a socket unit.
+      if owner == "init.scope", activeReleaseHasSocketUnit(for: port) { continue }
+      guard reportedPorts.insert("\(port.transport) \(port.number)").inserted else { continue }
       addFinding(
-        .port,
-        "\(port.transport) port \(port.number) is in use by \(owner ?? "a process without a unit")",
+        .port, "\(port.transport) port \(port.number) is in use by \(owner ?? "a process without a unit")",
         subject: port.unit,
         help: owner == nil
           ? "stop that process, or use another port for the service"
@@ -87,57 +58,99 @@ final class LiveChecks: NodeCheck {
     }
   }
 
-  /// Addresses that services are bound to are this machine's. The kernel's tables say which are (proc(5), net).
+  /// Returns the units of packages that will stop because only the active release runs them.
+  ///
+  /// The host's own units keep running, and so do those of a package that the new release also has.
+  private func findStoppingPackageUnits() -> [String] {
+    guard let active else { return [] }
+    let enablingLinks = context.findPackageManager()?.enablingLinks(of: manifest.host.packages) ?? [:]
+    let hostUnits = tree.readWords(in: NodePaths.hostUnits).flatMap { $0 }
+    let remainingUnits = hostUnits + enablingLinks.keys.map { NodePaths.lastComponent(of: $0) }
+    let existingUnits = active.manifest.units.filter { $0.isExisting }.map { $0.name }
+    return (existingUnits + active.packageUnits).filter { name in
+      !remainingUnits.contains(name) && !manifest.units.contains { $0.name == name }
+    }
+  }
+
+  /// Returns whether the release runs a unit or stops it. A stopped unit frees its ports before anything starts.
+  private func isRunOrStoppedByRelease(_ unitName: String?, stoppingPackageUnits: [String]) -> Bool {
+    let removedUnits = tree.readWords(in: NodePaths.removedUnits).flatMap { $0 }
+    guard let unitName else { return false }
+    if (manifest.host.masks + stoppingPackageUnits + removedUnits).contains(unitName) { return true }
+    let previousUnits = (active?.manifest.units ?? []).filter { !$0.isExisting }
+    return (manifest.units + previousUnits).contains { unit in
+      unit.name == unitName || unit.startedNames.contains(unitName)
+    }
+  }
+
+  private func activeReleaseHasSocketUnit(for port: BundleManifest.Port) -> Bool {
+    (active?.manifest.ports ?? []).contains { activePort in
+      activePort.number == port.number && activePort.transport == port.transport && activePort.socket != nil
+    }
+  }
+
+  private static func isLoopbackOrWildcard(_ address: String) -> Bool {
+    address.hasPrefix("127.") || ["0.0.0.0", "::", "::1"].contains(address)
+  }
+
+  /// Checks that this machine has each address that a service binds to (proc(5), net).
   private func checkAddresses() throws(InstallerError) {
-    let wanted = Set(manifest.ports.compactMap { $0.address })
-    guard !wanted.isEmpty, let process = try tree.link("proc/self") else { return }
-    let routes = try tree.read("proc/\(process)/net/fib_trie", limit: 16 << 20) ?? []
-    let interfaces = try tree.read("proc/\(process)/net/if_inet6", limit: 4 << 20) ?? []
-    let own = MachineAddresses(routes: routes, interfaces: interfaces)
+    let bindsToAddress = manifest.ports.contains { $0.address != nil }
+    guard bindsToAddress, let processID = try tree.link("proc/self") else { return }
+    let routes = try tree.read("proc/\(processID)/net/fib_trie", limit: 16 << 20) ?? []
+    let interfaces = try tree.read("proc/\(processID)/net/if_inet6", limit: 4 << 20) ?? []
+    let localAddresses = MachineAddresses(routes: routes, interfaces: interfaces)
     for port in manifest.ports {
-      guard let address = port.address, !own.contains(address) else { continue }
+      guard let address = port.address, !localAddresses.contains(address) else { continue }
       addFinding(
         .address, "no interface has address \(address), which port \(port.number) binds to",
         subject: port.unit, help: "bring up the network first, or assign the address to this node")
     }
   }
 
-  /// Peers have addresses here, and enough of them answer. While a cluster forms nobody is up yet: then only names
-  /// are asked for. Names are looked up in /etc/hosts, the node's and the bundle's, and by getent(1) otherwise: a
-  /// static program cannot load what nsswitch.conf(5) names.
-  private func checkPeers() throws(InstallerError) {
-    let names = NameResolver(tree: tree, additionalHosts: inspection.texts["etc/hosts"] ?? [])
-    // A bundle of which only the beginning is known may bring the names.
-    let bringsNames = bundle == nil && manifest.files.contains { $0.path == "etc/hosts" }
-    var addresses: [String: String] = [:]
-    var reached = Set<String>()
+  // MARK: Peers
+
+  /// Checks that the names of the peers resolve, and that enough peers answer for each quorum.
+  ///
+  /// While a cluster forms, no peer is up yet, so only the names are checked. They are looked up in the node's and the
+  /// bundle's /etc/hosts, and then with getent(1), because a static program cannot load the modules of nsswitch.conf(5).
+  private func checkPeers() {
+    let resolver = NameResolver(tree: tree, additionalHosts: inspection.texts["etc/hosts"] ?? [])
+    let hasUnreadHostsFile = bundle == nil && manifest.files.contains { $0.path == "etc/hosts" }
+    var addressesByHost: [String: String] = [:]
+    var reachableNodes: Set<String> = []
     for peer in manifest.peers {
-      let address = addresses[peer.host] ?? names.resolve(peer.host).first
-      guard let address else {
-        if !bringsNames {
-          addFinding(
-            .peerName, "cannot resolve \(peer.host)", subject: peer.node, help: "add it to /etc/hosts")
-        }
+      guard let address = addressesByHost[peer.host] ?? resolver.resolve(peer.host).first else {
+        // If only the manifest is known, the bundle's hosts file may still define the name.
+        if hasUnreadHostsFile { continue }
+        addFinding(.peerName, "cannot resolve \(peer.host)", subject: peer.node, help: "add it to /etc/hosts")
         continue
       }
-      addresses[peer.host] = address
-      guard peer.transport == "tcp", !manifest.formsQuorum, !reached.contains(peer.node) else { continue }
-      if tree.calls.connect(address, port: peer.port, milliseconds: 1000) == 0 { reached.insert(peer.node) }
+      addressesByHost[peer.host] = address
+      guard peer.transport == "tcp", !manifest.formsQuorum, !reachableNodes.contains(peer.node) else {
+        continue
+      }
+      if canConnect(to: address, port: peer.port) { reachableNodes.insert(peer.node) }
     }
-    for quorum in manifest.quorums where quorum.votes && !manifest.formsQuorum && quorum.need > 1 {
-      if reached.count + 1 < quorum.need {
+    if !manifest.formsQuorum { checkQuorums(reachablePeerCount: reachableNodes.count) }
+  }
+
+  /// Checks that each group in which this node votes has a majority, and keeps it while this node restarts.
+  private func checkQuorums(reachablePeerCount: Int) {
+    for quorum in manifest.quorums where quorum.votes && quorum.need > 1 {
+      if reachablePeerCount + 1 < quorum.need {
         addFinding(
           .quorum,
           """
-          only \(reached.count) of \(quorum.size - 1) peers answer; group \(quorum.group) has no majority, \
+          only \(reachablePeerCount) of \(quorum.size - 1) peers answer; group \(quorum.group) has no majority, \
           even with this node
           """,
           subject: quorum.unit, help: "start the other nodes first")
-      } else if reached.count < quorum.need, quorum.need < quorum.size, restarts(quorum.unit) {
+      } else if reachablePeerCount < quorum.need, quorum.need < quorum.size, wouldInterrupt(quorum.unit) {
         addFinding(
           .quorum,
           """
-          only \(reached.count) of \(quorum.size - 1) peers answer; group \(quorum.group) loses its majority \
+          only \(reachablePeerCount) of \(quorum.size - 1) peers answer; group \(quorum.group) loses its majority \
           while this node restarts
           """,
           subject: quorum.unit, help: "start the other nodes first")
@@ -145,21 +158,25 @@ final class LiveChecks: NodeCheck {
     }
   }
 
-  /// Whether a service is a member of its group now, and installing the bundle would stop it for a moment.
-  private func restarts(_ unit: String) -> Bool {
+  /// Returns whether installing the bundle would restart a unit that currently accepts TCP connections.
+  private func wouldInterrupt(_ unitName: String) -> Bool {
     guard let active, !inspection.isAlreadyActive else { return false }
-    let restarts = active.change(
+    let change = active.change(
       to: manifest, newSecrets: inspection.newSecrets, editedPaths: [], texts: { inspection.texts[$0] },
-      in: tree
-    )
-    .restarts
-    let isRestarted = manifest.units.contains { row in
-      UnitText.runs(row, as: unit) && row.startedNames.contains { restarts.contains($0) }
+      in: tree)
+    let restartedUnits = change.restarts
+    let isRestarted = manifest.units.contains { unit in
+      UnitText.runs(unit, as: unitName) && unit.startedNames.contains { restartedUnits.contains($0) }
     }
     guard isRestarted else { return false }
     return active.manifest.ports.contains { port in
-      port.unit == unit && port.transport == "tcp"
-        && tree.calls.connect(port.address ?? "127.0.0.1", port: port.number, milliseconds: 1000) == 0
+      port.unit == unitName && port.transport == "tcp"
+        && canConnect(to: port.address ?? "127.0.0.1", port: port.number)
     }
+  }
+
+  /// Returns whether a TCP connection succeeds before the timeout.
+  private func canConnect(to address: String, port: Int) -> Bool {
+    tree.calls.connect(address, port: port, milliseconds: Self.connectTimeoutMilliseconds) == 0
   }
 }

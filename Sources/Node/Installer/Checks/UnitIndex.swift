@@ -1,26 +1,27 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// The units that systemd finds on the node once a release is installed: the release's in their places, and the node's
-/// own without what goes with the release before.
+/// The units that systemd will find once a release is installed: those of the release, and those that remain on the node.
 struct UnitIndex {
-  /// What of a unit decides over others.
+  /// The settings of a unit that affect other units or the installer.
   struct Unit {
-    /// What the unit is called: an alias is a link to its file.
+    /// The canonical name. An alias is a link to the file of this name.
     var name: String
-    var isMasked = false
-    var hasDefaults = true
-    var canReload = false
-    /// Units that are started with it, and those of them that it fails without.
-    var pulls: [String] = []
-    var requires: [String] = []
-    /// Units that are started before it and behind it.
+    var isMasked: Bool = false
+    var hasDefaultDependencies: Bool = true
+    var canReload: Bool = false
+    /// The units that are started with this one.
+    var pulledInUnits: [String] = []
+    /// The pulled-in units without which this one fails.
+    var requiredUnits: [String] = []
+    /// The units in `After=`.
     var after: [String] = []
+    /// The units in `Before=`.
     var before: [String] = []
   }
 
-  /// In systemd's order (systemd.unit(5), unit file load path): the first of a name is the unit.
-  private static let folders = [
+  /// The directories that systemd searches, in order (systemd.unit(5)). The first file of a name defines the unit.
+  private static let loadPath: [String] = [
     "etc/systemd/system.control", "run/systemd/system.control", "run/systemd/transient",
     "run/systemd/generator.early", "etc/systemd/system", "etc/systemd/system.attached", "run/systemd/system",
     "run/systemd/system.attached", "run/systemd/generator", "usr/local/lib/systemd/system",
@@ -29,50 +30,42 @@ struct UnitIndex {
 
   private let tree: NodeTree
   private let texts: [String: [UInt8]]
-  private var files: [String: String] = [:]
-  /// Folders `NAME.d`, `NAME.wants` and `NAME.requires`, by name, with what is in each.
-  private var beside: [String: [String]] = [:]
+  private var pathsByUnit: [String: String] = [:]
+  /// The paths in the directories `NAME.d`, `NAME.wants` and `NAME.requires`, by the directory's name.
+  private var pathsBySubdirectory: [String: [String]] = [:]
 
-  /// `texts`: the release's units and drop-ins by path; `links`: what enabling them makes; `gone`: paths that the
-  /// release before has and this one has not.
+  /// Indexes the node's unit directories as if the release were installed.
+  ///
+  /// - Parameters:
+  ///   - tree: The node's file system.
+  ///   - texts: The release's units and drop-ins, by path.
+  ///   - links: The links that enable the release's units, by path.
+  ///   - removedPaths: The paths that only the previous release has.
+  /// - Throws: An I/O error if a directory cannot be read.
   init(
-    _ tree: NodeTree, texts: [String: [UInt8]], links: [String: String], excluding gone: Set<String>
+    _ tree: NodeTree, texts: [String: [UInt8]], links: [String: String], excluding removedPaths: Set<String>
   ) throws(InstallerError) {
     self.tree = tree
     self.texts = texts
-    var seen = Set<String>()
-    for folder in Self.folders {
-      let isOurs = folder + "/" == NodePaths.unitDirectory
-      let found = try tree.resolved(folder)
-      if let found, seen.insert(found).inserted, try tree.status(found)?.kind == .directory {
-        for name in try tree.list(found) where !gone.contains(found + "/" + name) {
-          if !["d", "wants", "requires"].contains(Self.ending(name)) {
-            // What the release brings is looked at below, whatever lies there now.
-            if files[name] == nil, texts[found + "/" + name] == nil { files[name] = found + "/" + name }
-          } else if try tree.status(found + "/" + name)?.kind == .directory {
-            beside[name, default: []] += try tree.list(found + "/" + name).map {
-              found + "/" + name + "/" + $0
-            }
-            .filter { !gone.contains($0) && texts[$0] == nil && links[$0] == nil }
-          }
-        }
+    var visitedPaths: Set<String> = []
+    for directory in Self.loadPath {
+      if let path = try tree.resolved(directory), visitedPaths.insert(path).inserted,
+        try tree.status(path)?.kind == .directory
+      {
+        try addHostFiles(in: path, releaseLinks: links, excluding: removedPaths)
       }
-      guard isOurs else { continue }
-      for path in texts.keys.sorted() + links.keys.sorted() where path.hasPrefix(NodePaths.unitDirectory) {
-        let name = NodePaths.lastComponent(of: path)
-        if UnitText.isUnit(path) {
-          if files[name] == nil { files[name] = path }
-        } else {
-          beside[NodePaths.lastComponent(of: NodePaths.parent(of: path)), default: []].append(path)
-        }
+      if directory + "/" == NodePaths.unitDirectory {
+        addReleaseFiles(at: texts.keys.sorted() + links.keys.sorted())
       }
     }
   }
 
-  /// The file that a name's unit is read from: a template's where the instance has none.
-  func path(of name: String) -> String? { files[name] ?? Self.template(name).flatMap { files[$0] } }
+  /// Returns the path of a unit's file, or that of its template if an instance has no file of its own.
+  func path(of name: String) -> String? {
+    pathsByUnit[name] ?? Self.templateName(of: name).flatMap { pathsByUnit[$0] }
+  }
 
-  /// A unit as it will be loaded; `nil` where there is none of the name.
+  /// Reads a unit with its drop-ins and dependency links, as systemd will. Returns `nil` if there is no such unit.
   func loadUnit(named name: String) throws(InstallerError) -> Unit? {
     guard let path = path(of: name) else { return nil }
     var unit = Unit(name: name)
@@ -83,48 +76,99 @@ struct UnitIndex {
         unit.isMasked = true
         return unit
       }
-      if let target, UnitText.isName(NodePaths.lastComponent(of: target)), !name.utf8.contains(64) {
-        unit.name = NodePaths.lastComponent(of: target)
+      if let target, !name.utf8.contains(UInt8(ascii: "@")) {
+        let targetName = NodePaths.lastComponent(of: target)
+        if UnitText.isName(targetName) { unit.name = targetName }
       }
-      if let place = target == nil ? path : try tree.resolved(path) {
-        text = try tree.read(place, limit: UnitText.limit)
+      if let resolvedPath = target == nil ? path : try tree.resolved(path) {
+        text = try tree.read(resolvedPath, limit: UnitText.limit)
       }
     }
-    // An empty file masks as well.
+    // An empty file also masks a unit.
     unit.isMasked = text?.isEmpty ?? false
-    read(text ?? [], into: &unit)
-    let names = (name == unit.name ? [name] : [name, unit.name]) + [Self.template(name)].compactMap { $0 }
-    for folder in names + [Self.ending(unit.name)] {
-      for path in beside[folder + ".d"] ?? [] where path.hasSuffix(".conf") {
-        if let text = texts[path] {
-          read(text, into: &unit)
-        } else if let place = try tree.resolved(path), try tree.status(place)?.kind == .file {
-          read(try tree.read(place, limit: UnitText.limit) ?? [], into: &unit)
-        }
-      }
-    }
-    for folder in names {
-      unit.pulls += (beside[folder + ".wants"] ?? []).map { NodePaths.lastComponent(of: $0) }
-      let required = (beside[folder + ".requires"] ?? []).map { NodePaths.lastComponent(of: $0) }
-      unit.pulls += required
-      unit.requires += required
-    }
+    Self.applyDirectives(in: text ?? [], to: &unit)
+    var names = [name]
+    if unit.name != name { names.append(unit.name) }
+    if let template = Self.templateName(of: name) { names.append(template) }
+    for name in names + [Self.fileExtension(of: unit.name)] { try applyDropIns(of: name, to: &unit) }
+    for name in names { applyDependencyLinks(of: name, to: &unit) }
     return unit
   }
 
-  private func read(_ text: [UInt8], into unit: inout Unit) {
-    for line in UnitText.assignments(text) {
-      // Names that depend on the unit's own are left out.
-      let names = line.value.utf8.split(separator: 32).filter { !$0.contains(37) }
-        .map { String(decoding: Array($0), as: UTF8.self) }
-      switch line.key {
-      case "DefaultDependencies": unit.hasDefaults = !["no", "false", "off", "0"].contains(line.value)
-      case "ExecReload": unit.canReload = !line.value.isEmpty
-      case "Type" where line.value == "notify-reload": unit.canReload = true
-      case "Wants", "Upholds": unit.pulls += names
+  /// Returns the text after the last dot of a name, or an empty string if it has no dot.
+  static func fileExtension(of name: String) -> String {
+    guard let dot = name.utf8.lastIndex(of: ASCII.dot) else { return "" }
+    return String(name[name.utf8.index(after: dot)...])
+  }
+
+  /// Indexes the units, drop-ins and links in a directory of the node, unless the release replaces or removes them.
+  private mutating func addHostFiles(
+    in directory: String, releaseLinks: [String: String], excluding removedPaths: Set<String>
+  ) throws(InstallerError) {
+    for name in try tree.list(directory) {
+      let path = directory + "/" + name
+      if removedPaths.contains(path) { continue }
+      if !["d", "wants", "requires"].contains(Self.fileExtension(of: name)) {
+        if pathsByUnit[name] == nil, texts[path] == nil { pathsByUnit[name] = path }
+      } else if try tree.status(path)?.kind == .directory {
+        let entries = try tree.list(path).map { path + "/" + $0 }
+        let remainingEntries = entries.filter { entry in
+          !removedPaths.contains(entry) && texts[entry] == nil && releaseLinks[entry] == nil
+        }
+        pathsBySubdirectory[name, default: []] += remainingEntries
+      }
+    }
+  }
+
+  /// Indexes the release's units, drop-ins and links.
+  private mutating func addReleaseFiles(at paths: [String]) {
+    for path in paths where path.hasPrefix(NodePaths.unitDirectory) {
+      if UnitText.isUnit(path) {
+        let name = NodePaths.lastComponent(of: path)
+        if pathsByUnit[name] == nil { pathsByUnit[name] = path }
+      } else {
+        let subdirectory = NodePaths.lastComponent(of: NodePaths.parent(of: path))
+        pathsBySubdirectory[subdirectory, default: []].append(path)
+      }
+    }
+  }
+
+  /// Reads the drop-ins in `NAME.d`, and applies their directives to a unit.
+  private func applyDropIns(of name: String, to unit: inout Unit) throws(InstallerError) {
+    for path in pathsBySubdirectory[name + ".d"] ?? [] where path.hasSuffix(".conf") {
+      if let text = texts[path] {
+        Self.applyDirectives(in: text, to: &unit)
+      } else if let resolvedPath = try tree.resolved(path), try tree.status(resolvedPath)?.kind == .file {
+        Self.applyDirectives(in: try tree.read(resolvedPath, limit: UnitText.limit) ?? [], to: &unit)
+      }
+    }
+  }
+
+  /// Adds the units that are linked in `NAME.wants` and `NAME.requires` to a unit's dependencies.
+  private func applyDependencyLinks(of name: String, to unit: inout Unit) {
+    unit.pulledInUnits += fileNames(inSubdirectory: name + ".wants")
+    let requiredUnits = fileNames(inSubdirectory: name + ".requires")
+    unit.pulledInUnits += requiredUnits
+    unit.requiredUnits += requiredUnits
+  }
+
+  private func fileNames(inSubdirectory subdirectory: String) -> [String] {
+    (pathsBySubdirectory[subdirectory] ?? []).map { NodePaths.lastComponent(of: $0) }
+  }
+
+  /// Updates a unit with the dependencies, ordering and reload settings in a unit file or drop-in.
+  private static func applyDirectives(in text: [UInt8], to unit: inout Unit) {
+    for (key, value) in UnitText.assignments(text) {
+      // Names with specifiers depend on the unit's own name, and are left out.
+      let names = value.fields(separatedBy: ASCII.space).filter { !$0.utf8.contains(UInt8(ascii: "%")) }
+      switch key {
+      case "DefaultDependencies": unit.hasDefaultDependencies = !["no", "false", "off", "0"].contains(value)
+      case "ExecReload": unit.canReload = !value.isEmpty
+      case "Type" where value == "notify-reload": unit.canReload = true
+      case "Wants", "Upholds": unit.pulledInUnits += names
       case "Requires", "Requisite", "BindsTo":
-        unit.pulls += names
-        unit.requires += names
+        unit.pulledInUnits += names
+        unit.requiredUnits += names
       case "After": unit.after += names
       case "Before": unit.before += names
       default: break
@@ -132,16 +176,11 @@ struct UnitIndex {
     }
   }
 
-  /// `a@.service` of `a@b.service`.
-  private static func template(_ name: String) -> String? {
-    guard let at = name.utf8.firstIndex(of: 64), let dot = name.utf8.lastIndex(of: 46), at < dot else {
-      return nil
-    }
-    return String(name[...at]) + String(name[dot...])
-  }
-
-  /// What stands behind the last dot.
-  static func ending(_ name: String) -> String {
-    name.utf8.lastIndex(of: 46).map { String(name[name.utf8.index(after: $0)...]) } ?? ""
+  /// Returns the template of an instance, such as `a@.service` for `a@b.service`, or `nil` for other units.
+  private static func templateName(of name: String) -> String? {
+    guard let atSign = name.utf8.firstIndex(of: UInt8(ascii: "@")),
+      let dot = name.utf8.lastIndex(of: ASCII.dot), atSign < dot
+    else { return nil }
+    return String(name[...atSign]) + String(name[dot...])
   }
 }

@@ -1,6 +1,6 @@
 internal import Bundles
 
-/// What the release's files for one unit, including its drop-ins, say about the processes that it starts.
+/// The user, programs and environment of one unit, according to the release's unit file and drop-ins.
 struct UnitSettings {
   private static let commandKeys: [String] = [
     "ExecCondition", "ExecStartPre", "ExecStart", "ExecStartPost", "ExecReload", "ExecStop", "ExecStopPost",
@@ -29,15 +29,15 @@ struct UnitSettings {
       : String(NodePaths.lastComponent(of: NodePaths.parent(of: path)).dropLast(2))
   }
 
+  /// Returns whether a directive, such as `ExecStart`, takes a command line.
   static func isCommand(_ key: String) -> Bool { commandKeys.contains(key) }
 
   /// Returns the program of a command line, and whether the unit goes on if it fails.
   static func program(of command: String) -> (path: String, isOptional: Bool) {
     let word = Array((UnitText.words(of: command).first ?? "").utf8)
     let prefixes = word.prefix { "-@+!:".utf8.contains($0) }
-    return (
-      String(decoding: word.dropFirst(prefixes.count), as: UTF8.self), prefixes.contains(UInt8(ascii: "-"))
-    )
+    let path = String(decoding: word.dropFirst(prefixes.count), as: UTF8.self)
+    return (path, prefixes.contains(ASCII.hyphen))
   }
 
   /// Returns the assignments in the value of an `Environment=` line.
@@ -45,10 +45,12 @@ struct UnitSettings {
     UnitText.words(of: line).flatMap { UnitText.assignments(Array($0.utf8)) }
   }
 
+  /// Splits the value of `LD_LIBRARY_PATH` at colons and semicolons, and keeps empty entries.
   static func entries(ofLibraryPath value: String) -> [String] {
     value.isEmpty ? [] : value.components(separatedBy: ":").flatMap { $0.components(separatedBy: ";") }
   }
 
+  /// Applies the directives of a unit file or drop-in to these settings.
   mutating func addUnitFile(_ text: [UInt8]) {
     for (key, value) in UnitText.assignments(text) {
       switch key {

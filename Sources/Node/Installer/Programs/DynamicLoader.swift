@@ -50,6 +50,7 @@ struct DynamicLoader {
   private let reader: ProgramReader
   private var builtInDirectories: [String]
 
+  /// Resolves all libraries of a program in a unit's environment, and records those that would fail to load.
   init(
     loading program: Object, in unit: UnitSettings, system: SystemLibraries, reader: ProgramReader
   ) throws(InstallerError) {
@@ -64,12 +65,14 @@ struct DynamicLoader {
     }
     var index = 0
     while index < objects.count {
-      for name in objects[index].file?.neededLibraries ?? [] { try load(name, for: objects[index]) }
+      for name in objects[index].file?.neededLibraries ?? [] {
+        try loadLibrary(named: name, for: objects[index])
+      }
       index += 1
     }
   }
 
-  /// Returns the absolute path for an entry of a search path.
+  /// Returns the absolute path for an entry of a search path, with `$ORIGIN`, `$LIB` and `$PLATFORM` replaced.
   func expand(_ entry: String, for object: Object) -> String {
     let values = [
       ("ORIGIN", object.origin), ("LIB", system.libraryDirectory), ("PLATFORM", system.architecture),
@@ -88,7 +91,8 @@ struct DynamicLoader {
     return path.hasPrefix("/") ? path : unit.workingDirectory + "/" + path
   }
 
-  private mutating func load(_ name: String, for requester: Object) throws(InstallerError) {
+  /// Resolves a library unless it is already loaded, and records a failure for each symbol version that it lacks.
+  private mutating func loadLibrary(named name: String, for requester: Object) throws(InstallerError) {
     var library = objects.first { $0.names.contains(name) }
     if library == nil { library = try search(for: name, requester: requester) }
     // The loader only warns about a library that has no versions at all.
@@ -99,8 +103,9 @@ struct DynamicLoader {
     }
   }
 
+  /// Finds the first suitable file for a library and adds it to `objects`, or records a failure and returns `nil`.
   private mutating func search(for name: String, requester: Object) throws(InstallerError) -> Object? {
-    for path in candidates(for: name, requester: requester) {
+    for path in candidatePaths(for: name, requester: requester) {
       let location = try reader.files.locate(path)
       guard location.entry != nil else { continue }
       var file: ELFFile?
@@ -123,8 +128,9 @@ struct DynamicLoader {
     return nil
   }
 
-  private func candidates(for name: String, requester: Object) -> [String] {
-    if name.utf8.contains(UInt8(ascii: "/")) { return [expand(name, for: requester)] }
+  /// Returns the paths that the loader tries for a library, in order.
+  private func candidatePaths(for name: String, requester: Object) -> [String] {
+    if name.utf8.contains(ASCII.slash) { return [expand(name, for: requester)] }
     if let interpreter = objects[0].file?.interpreter, NodePaths.lastComponent(of: interpreter) == name {
       return [interpreter]
     }
@@ -136,10 +142,11 @@ struct DynamicLoader {
     return ownPaths + systemPaths.filter { path in !builtInDirectories.contains { path.isPath(within: $0) } }
   }
 
+  /// Returns the directories of RPATH, `LD_LIBRARY_PATH` and RUNPATH that apply to an object, in the loader's order.
   private func searchDirectories(of requester: Object) -> [String] {
-    let fromVariable = unit.libraryPath.map { expand($0, for: objects[0]) }
+    let environmentDirectories = unit.libraryPath.map { expand($0, for: objects[0]) }
     guard requester.file?.runpath == nil else {
-      return fromVariable + requester.searchPath.map { expand($0, for: requester) }
+      return environmentDirectories + requester.searchPath.map { expand($0, for: requester) }
     }
     var inherited: [String] = []
     var next: Object? = requester
@@ -147,6 +154,6 @@ struct DynamicLoader {
       if object.file?.runpath == nil { inherited += object.searchPath.map { expand($0, for: object) } }
       next = object.requester
     }
-    return inherited + fromVariable
+    return inherited + environmentDirectories
   }
 }

@@ -42,6 +42,7 @@ struct PathTrust {
     return nil
   }
 
+  /// Describes someone other than root and the service's user who can write to a file, or returns `nil` if nobody can.
   private func otherWriter(of status: NodeStatus) -> String? {
     if status.mode & 0o002 != 0 { return "every user" }
     if status.owner != 0, status.owner != accounts.owner(named: user)?.user {

@@ -22,6 +22,11 @@ final class PlannedFileSystem {
     var hostEntries: [(path: String, status: NodeStatus)] = []
   }
 
+  /// The kernel's `NAME_MAX`.
+  private static let nameLengthLimit: Int = 255
+  /// The number of links that the kernel follows in one path.
+  private static let linkLimit: Int = 40
+
   private let tree: NodeTree
   private let bundle: OpenBundle
   /// The directory that will hold the release's files. The paths of the profile are links into it.
@@ -56,7 +61,9 @@ final class PlannedFileSystem {
     var linkCount = 0
     while let name = remaining.popLast() {
       if name.isEmpty || name == "." { continue }
-      guard case .directory = location.entry, name.utf8.count <= 255, linkCount <= 40 else {
+      guard case .directory = location.entry, name.utf8.count <= Self.nameLengthLimit,
+        linkCount <= Self.linkLimit
+      else {
         location.entry = nil
         break
       }
@@ -65,7 +72,7 @@ final class PlannedFileSystem {
         continue
       }
       let next = location.path.isEmpty ? name : location.path + "/" + name
-      let entry = try entry(at: next, noting: &location)
+      let entry = try lookUpEntry(at: next, recordingIn: &location)
       if case .link(let target) = entry {
         linkCount += 1
         if target.hasPrefix("/") { location.path = "" }
@@ -81,12 +88,13 @@ final class PlannedFileSystem {
   /// Returns whether the bundle has a file of this name in any directory.
   func shipsFile(named name: String) throws(InstallerError) -> Bool {
     var isFound = bundle.manifest.files.contains { NodePaths.lastComponent(of: $0.path) == name }
-    for row in trees where !isFound {
-      try bundle.trees.walk(row) { entry throws(InstallerError) in isFound = isFound || entry.name == name }
+    for root in trees where !isFound {
+      try bundle.trees.walk(root) { entry throws(InstallerError) in isFound = isFound || entry.name == name }
     }
     return isFound
   }
 
+  /// Records an entry that the release will create, together with its parent directories.
   private func add(_ entry: Entry, at path: String) {
     if plannedEntries[NodePaths.parent(of: path)] == nil {
       for parent in NodePaths.ancestors(of: path) { plannedEntries[parent] = .directory }
@@ -94,7 +102,12 @@ final class PlannedFileSystem {
     plannedEntries[path] = entry
   }
 
-  private func entry(at path: String, noting location: inout Location) throws(InstallerError) -> Entry? {
+  /// Returns the entry that the release or the host will have at a path, without following a link.
+  ///
+  /// An existing file or directory of the host is also appended to the location's `hostEntries`.
+  private func lookUpEntry(at path: String, recordingIn location: inout Location) throws(InstallerError)
+    -> Entry?
+  {
     let planned = plannedEntries[path]
     if let profilePath = profilePath(of: path) {
       guard planned == nil, !missingPaths.contains(path) else { return planned }
@@ -108,15 +121,15 @@ final class PlannedFileSystem {
     if planned != nil || status.kind == .directory { return .directory }
     guard status.kind == .link else { return .hostFile(size: status.size) }
     return try tree.link(path).map { .link(target: $0) }
-
   }
 
+  /// Returns the entry at a path inside one of the bundle's directory trees, or `nil` if there is none.
   private func treeEntry(at path: String) throws(InstallerError) -> Entry? {
-    guard let row = trees.first(where: { $0.encloses(path) }),
-      let inner = path.removingPrefix(row.path + "/"),
-      let entry = try bundle.trees.entry(atOrBelow: inner, in: row)
+    guard let root = trees.first(where: { $0.encloses(path) }),
+      let relativePath = path.removingPrefix(root.path + "/"),
+      let entry = try bundle.trees.entry(atOrBelow: relativePath, in: root)
     else { return nil }
-    guard entry.path == inner else { return .directory }
+    guard entry.path == relativePath else { return .directory }
     switch entry.kind {
     case .file(let content): return .treeFile(content)
     case .link(let target): return .link(target: target)

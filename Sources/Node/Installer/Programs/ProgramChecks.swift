@@ -22,7 +22,7 @@ final class ProgramChecks: NodeCheck {
 
   /// Checks that the node can start each program of the release: its interpreter, libraries and processor.
   func checkPrograms(of units: [UnitSettings], reader: ProgramReader) throws(InstallerError) {
-    for launch in try launches(by: units, in: reader.files) {
+    for launch in try findLaunches(by: units, in: reader.files) {
       switch try reader.format(of: launch.location) {
       // A vendor's archive may have helpers for several platforms, of which its launcher picks one.
       case .elf32 where launch.hasLauncher:
@@ -41,7 +41,8 @@ final class ProgramChecks: NodeCheck {
     }
   }
 
-  private func launches(
+  /// Returns the release's files that the units start, followed by its other programs, each with its unit's settings.
+  private func findLaunches(
     by units: [UnitSettings], in files: PlannedFileSystem
   ) throws(InstallerError) -> [Launch] {
     var launches: [Launch] = []
@@ -52,9 +53,9 @@ final class ProgramChecks: NodeCheck {
         launches.append(Launch(path: path, location: location, unit: unit))
       }
     }
-    let started = Set(launches.map { $0.path })
+    let startedPaths = Set(launches.map { $0.path })
     let table = UnitTable(manifest.units)
-    for file in manifest.files where file.fileClass == .program && !started.contains(file.path) {
+    for file in manifest.files where file.fileClass == .program && !startedPaths.contains(file.path) {
       let readers = table.readers(of: file.path)
       let unit = units.first { readers.contains($0.name) }
       launches.append(
@@ -65,13 +66,14 @@ final class ProgramChecks: NodeCheck {
     return launches
   }
 
+  /// Checks that the interpreter in a script's `#!` line exists, including one that env(1) looks up.
   private func checkInterpreter(in line: String, for launch: Launch) throws(InstallerError) {
-    let words = UnitText.words(of: line)
-    guard let interpreter = words.first else { return }
+    let commandLine = UnitText.words(of: line)
+    guard let interpreter = commandLine.first else { return }
     guard interpreter.hasPrefix("/"), try hasAnyProgram(of: [interpreter]) else {
       return report(InstallerError(rule: .loader, "its interpreter \(interpreter) is missing"), for: launch)
     }
-    let arguments = words.dropFirst().drop { $0 == "-S" || $0.utf8.contains(UInt8(ascii: "=")) }
+    let arguments = commandLine.dropFirst().drop { $0 == "-S" || $0.utf8.contains(UInt8(ascii: "=")) }
     // After any other option of env(1), it is not known which word is the program.
     guard interpreter.hasSuffix("/env"), let name = arguments.first, !name.hasPrefix("-") else { return }
     let directories = launch.unit.variables["PATH"]?.components(separatedBy: ":") ?? []
@@ -80,6 +82,7 @@ final class ProgramChecks: NodeCheck {
     }
   }
 
+  /// Checks that the node has the architecture, processor level and dynamic loader that a program needs.
   private func checkMachine(of file: ELFFile, for launch: Launch) throws(InstallerError) {
     let system = try loadSystemLibraries()
     if file.machine != system.machine {
@@ -100,6 +103,7 @@ final class ProgramChecks: NodeCheck {
     }
   }
 
+  /// Checks that a program would find all its shared libraries, and only at safe paths.
   private func checkLibraries(
     of file: ELFFile, for launch: Launch, reader: ProgramReader
   ) throws(InstallerError) {
@@ -111,10 +115,11 @@ final class ProgramChecks: NodeCheck {
       unit: launch.unit, system: system, trust: try inspection.pathTrust(for: launch.unit, in: reader.files),
       hasLauncher: launch.hasLauncher)
     for finding in try check.findings() {
-      report(finding.error, for: launch, strictness: finding.strictness)
+      report(finding.error, for: launch, severity: finding.severity)
     }
   }
 
+  /// Returns the node's library configuration, which is read on the first call.
   private func loadSystemLibraries() throws(InstallerError) -> SystemLibraries {
     if let systemLibraries { return systemLibraries }
     let loaded = try SystemLibraries(tree, architecture: manifest.target.architecture)
@@ -122,13 +127,14 @@ final class ProgramChecks: NodeCheck {
     return loaded
   }
 
+  /// Records a problem of a program once, as a finding or a warning, depending on its severity and on the manifest.
   private func report(
-    _ error: InstallerError, for launch: Launch, strictness: LibraryCheck.Finding.Strictness = .refuses
+    _ error: InstallerError, for launch: Launch, severity: LibraryCheck.Finding.Severity = .error
   ) {
     let finding = error.replacing(subject: launch.path)
     guard !inspection.findings.contains(finding), !inspection.warnings.contains(finding) else { return }
-    let isRefused =
-      manifest.hasStrictLibrarySearch ? strictness != .warns : strictness == .refuses && launch.isDeclared
-    if isRefused { inspection.findings.append(finding) } else { inspection.warnings.append(finding) }
+    let isError =
+      manifest.hasStrictLibrarySearch ? severity != .warning : severity == .error && launch.isDeclared
+    if isError { inspection.findings.append(finding) } else { inspection.warnings.append(finding) }
   }
 }

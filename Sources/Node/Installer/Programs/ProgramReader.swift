@@ -31,6 +31,7 @@ final class ProgramReader {
     self.keptBlobs = keptBlobs
   }
 
+  /// Returns the executable format of a file, with its headers. Each file is read only once.
   func format(of location: PlannedFileSystem.Location) throws(InstallerError) -> Format {
     if let format = formats[location.path] { return format }
     let format = try readFormat(of: location)
@@ -38,6 +39,7 @@ final class ProgramReader {
     return format
   }
 
+  /// Determines a file's format by reading it from the host, the bundle or an earlier release.
   private func readFormat(of location: PlannedFileSystem.Location) throws(InstallerError) -> Format {
     switch location.entry {
     case .hostFile(let size):
@@ -64,6 +66,7 @@ final class ProgramReader {
     }
   }
 
+  /// Determines the format of a file on the node's disk.
   private func parseHostFile(at path: String, size: Int) throws(InstallerError) -> Format {
     let tree = keptBlobs.tree
     return try Self.parse(size: size) { offset, count throws(InstallerError) in
@@ -74,15 +77,16 @@ final class ProgramReader {
     }
   }
 
+  /// Determines whether a file is a script or an ELF file, reading only the parts that are needed.
   private static func parse(size: Int, reading read: Read) throws(InstallerError) -> Format {
     guard size > 0, let head = try read(0, min(size, 256)) else { return .other }
-    if let line = String(decoding: head.prefix { $0 != 10 }, as: UTF8.self).removingPrefix("#!") {
+    if let line = String(decoding: head.prefix { $0 != ASCII.newline }, as: UTF8.self).removingPrefix("#!") {
       return .script(line)
     }
     guard ELFFile.isELF(head) else { return .other }
-    if head.dropFirst(4).first == 1 { return .elf32 }
+    if ELFFile.is32Bit(head) { return .elf32 }
     var readError: InstallerError?
-    do throws(ELFFile.Damage) {
+    do throws(ELFFile.FormatError) {
       let file = try ELFFile { offset, count in
         guard offset <= size, count <= size - offset else { return nil }
         do throws(InstallerError) {

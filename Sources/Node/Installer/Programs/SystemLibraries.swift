@@ -1,7 +1,7 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// What the node's dynamic loader knows without being told: its cache and its built-in directories.
+/// The default configuration of the node's dynamic loader: its cache and its built-in directories.
 struct SystemLibraries {
   let architecture: String
   /// The level of x86-64 that the processor has, or 0.
@@ -10,7 +10,7 @@ struct SystemLibraries {
   private var cache: [UInt8] = []
 
   /// The value of `e_machine` in the files that the node can load.
-  var machine: Int { architecture == "aarch64" ? 183 : 62 }
+  var machine: Int { architecture == "aarch64" ? ELFFile.Machine.arm64 : ELFFile.Machine.amd64 }
   /// The value of `$LIB` in a search path.
   var libraryDirectory: String { "lib/\(architecture)-linux-gnu" }
   var builtInDirectories: [String] {
@@ -22,6 +22,7 @@ struct SystemLibraries {
     [4, 3, 2].filter { $0 <= processorLevel }.map { "/glibc-hwcaps/x86-64-v\($0)/" } + ["/"]
   }
 
+  /// Reads the processor's level and the node's /etc/ld.so.cache.
   init(_ tree: NodeTree, architecture: String) throws(InstallerError) {
     self.tree = tree
     self.architecture = architecture
@@ -29,20 +30,26 @@ struct SystemLibraries {
     if let path = try tree.resolved("etc/ld.so.cache") { cache = try tree.read(path, limit: 16 << 20) ?? [] }
     // Before glibc 2.32, a table in an older format comes first.
     if cache.count >= 16, cache.starts(with: "ld.so-1.7.0".utf8) {
-      cache = Array(cache.dropFirst((16 + 12 * ELFFile.number(cache, 12, 4) + 7) / 8 * 8))
+      let oldEntryCount = cache.littleEndianInteger(at: 12, size: 4)
+      let oldTableSize = 16 + 12 * oldEntryCount
+      cache = Array(cache.dropFirst((oldTableSize + 7) / 8 * 8))
     }
   }
 
   /// Returns the paths that ldconfig(8) has recorded for a library, for all architectures.
   func cachedPaths(of name: String) -> [String] {
-    let (headerSize, entrySize) = (48, 24)
+    let headerSize = 48
+    let entrySize = 24
     guard cache.count >= headerSize, cache.starts(with: "glibc-ld.so.cache1.1".utf8) else { return [] }
     let key = Array(name.utf8) + [0]
     var paths: [String] = []
-    for index in 0..<min(ELFFile.number(cache, 20, 4), (cache.count - headerSize) / entrySize) {
-      let entry = headerSize + index * entrySize
-      guard cache.dropFirst(ELFFile.number(cache, entry + 4, 4)).starts(with: key) else { continue }
-      let path = cache.dropFirst(ELFFile.number(cache, entry + 8, 4)).prefix { $0 != 0 }
+    let entryCount = cache.littleEndianInteger(at: 20, size: 4)
+    for index in 0..<min(entryCount, (cache.count - headerSize) / entrySize) {
+      let entryOffset = headerSize + index * entrySize
+      let nameOffset = cache.littleEndianInteger(at: entryOffset + 4, size: 4)
+      guard cache.dropFirst(nameOffset).starts(with: key) else { continue }
+      let pathOffset = cache.littleEndianInteger(at: entryOffset + 8, size: 4)
+      let path = cache.dropFirst(pathOffset).prefix { $0 != 0 }
       paths.append(String(decoding: path, as: UTF8.self))
     }
     return paths
