@@ -92,6 +92,12 @@ enum NodePaths {
   /// Returns the directory of a release in /var/lib.
   static func release(_ id: String) -> String { releases + "/" + id }
 
+  /// Returns the directory that is renamed to `set(id)` once it is completely written.
+  static func stagingSet(_ id: String) -> String { set(id) + ".stage" }
+
+  /// Returns the directory that is renamed to `release(id)` once it is completely written.
+  static func stagingRelease(_ id: String) -> String { release(id) + ".stage" }
+
   /// Returns the file in which a release records its `TreeLinks`.
   static func treeLinks(of id: String) -> String { set(id) + "/trees" }
 

@@ -12,6 +12,11 @@ extension NodeTree {
     return created
   }
 
+  /// Syncs the entries of directories to the disk, in the order of their paths.
+  func syncDirectories(_ paths: Set<String>) throws(InstallerError) {
+    for path in paths.sorted() { try sync(path) }
+  }
+
   /// Returns whether every ancestor of a path is a directory, and not a link or a file.
   func hasDirectories(above path: String) throws(InstallerError) -> Bool {
     for directory in NodePaths.ancestors(of: path) where try status(directory)?.kind != .directory {

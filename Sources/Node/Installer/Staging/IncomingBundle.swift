@@ -103,6 +103,7 @@ final class IncomingBundle {
     return secrets
   }
 
+  /// Returns whether a path is a regular file, and so not a release's link, with exactly this content.
   private func hostHasFile(at path: String, content: [UInt8]) throws(InstallerError) -> Bool {
     guard try tree.find(path)?.kind == .file else { return false }
     return try tree.read(path, limit: SecretDirectory.fileSizeLimit) == content

@@ -17,8 +17,8 @@ struct PreparedRelease {
   func write() throws(InstallerError) {
     try ReleaseWriter(
       tree: context.tree, source: .bundle(incoming.bundle), release: release,
-      kept: try context.releases.loadKeptBlobs(),
-      secrets: secrets, makeAccounts: createAccounts, confinement: context.confinement
+      keptBlobs: try context.releases.loadKeptBlobs(),
+      secrets: secrets, createAccounts: createAccounts, confinement: context.confinement
     ).run()
     try context.containerImages.unpackImages(of: release)
     try adoptData()

@@ -37,11 +37,13 @@ struct ReleaseBuilder {
       try staged.treeLinks == findTreeLinks(),
       staged.secrets.sorted() == secrets.map({ $0.secret.path }).sorted()
     else { return false }
-    for expected in secrets where try staged.readSecret(at: expected.secret.path, in: tree) != expected.bytes
-    { return false }
+    for expected in secrets {
+      guard try staged.readSecret(at: expected.secret.path, in: tree) == expected.bytes else { return false }
+    }
     return try ReleaseIntegrity(of: staged, in: context).findDamage().isEmpty
   }
 
+  /// Returns the contents of the bundle's unit files by path, and throws if one is too large.
   private func readUnitFiles() throws(InstallerError) -> [String: [UInt8]] {
     var texts: [String: [UInt8]] = [:]
     for file in bundle.manifest.files where UnitText.isUnit(file.path) {
@@ -57,9 +59,8 @@ struct ReleaseBuilder {
   private func findTreeLinks() throws(InstallerError) -> [String] {
     guard !bundle.manifest.trees.isEmpty else { return [] }
     let texts = try incoming.readDirectoryDeclarations()
-    return try TreeLinks.findPaths(for: bundle, in: tree, replacing: try context.releases.loadActive()) {
-      texts[$0]
-    }
+    let active = try context.releases.loadActive()
+    return try TreeLinks.findPaths(for: bundle, in: tree, replacing: active) { texts[$0] }
   }
 
   /// Returns the links that enable the release's existing units and the units that its packages had enabled.
@@ -102,9 +103,9 @@ struct ReleaseBuilder {
 
   /// Returns the packages whose upgrade may restart one of the release's existing units.
   private func findPackagesOfExistingUnits() throws(InstallerError) -> [String] {
-    let units = bundle.manifest.units.filter { $0.isExisting && HostChanges.awaitsUpgrade($0.name) }.map {
-      $0.name
-    }
+    let units = bundle.manifest.units
+      .filter { $0.isExisting && HostChanges.awaitsUpgrade($0.name) }
+      .map { $0.name }
     guard let packages = context.findPackageManager(), !units.isEmpty else { return [] }
     let activeLinks = try context.releases.loadActive()?.links ?? [:]
     let index = try UnitIndex(tree, texts: [:], links: [:], excluding: Set(activeLinks.keys))

@@ -27,8 +27,9 @@ struct ReleaseCopy {
   func write() throws(InstallerError) {
     try ReleaseWriter(
       tree: context.tree, source: .installed(original), release: release,
-      kept: KeptBlobs(tree: context.tree, releases: [original], digests: context.digests), secrets: secrets,
-      makeAccounts: { _ in }, confinement: context.confinement
+      keptBlobs: KeptBlobs(tree: context.tree, releases: [original], digests: context.digests),
+      secrets: secrets,
+      createAccounts: { _ in }, confinement: context.confinement
     ).run()
   }
 }

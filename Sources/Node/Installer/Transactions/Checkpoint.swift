@@ -7,6 +7,7 @@ struct Checkpoint {
   private let releaseID: String?
   private let wereUnitsSettled: Bool
 
+  /// Remembers the active release, and whether an earlier run has left units to be started.
   init(activeRelease: InstalledRelease?, in context: InstallerContext) {
     self.context = context
     releaseID = activeRelease?.id
@@ -36,6 +37,7 @@ struct Checkpoint {
     return cause
   }
 
+  /// Starts the units that were stopped for the switch, without waiting, and clears the record of unsettled units.
   private func startStoppedUnits() {
     let unsettled = context.unsettledUnits
     if !unsettled.isEmpty { IdleUnits(context: context).startWithoutWaiting(among: unsettled.restarts) }

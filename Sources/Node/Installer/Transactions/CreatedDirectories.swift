@@ -1,32 +1,37 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// The directories that were created to hold files of releases. They go again once they are empty.
+/// The record of the directories that were created to hold files of releases. They are removed once they are empty.
 struct CreatedDirectories {
   let tree: NodeTree
 
-  /// Before a release is staged, as its view creates them too.
+  /// Records the directories that a release needs and that do not exist yet.
+  ///
+  /// Call it before the release is staged, because a `ReleaseView` creates them too.
   func recordMissingDirectories(for release: InstalledRelease) throws(InstallerError) {
-    let known: Set<String> = Set(try tree.readLines(in: NodePaths.createdDirectories) ?? [])
-    var all: Set<String> = known
-    for folder in Set(release.paths.flatMap { NodePaths.ancestors(of: $0) }).subtracting(known) {
-      if try tree.find(folder)?.kind != .directory { all.insert(folder) }
+    let recorded = Set(try tree.readLines(in: NodePaths.createdDirectories) ?? [])
+    let needed = Set(release.paths.flatMap { NodePaths.ancestors(of: $0) })
+    var updated = recorded
+    for directory in needed.subtracting(recorded) where try tree.find(directory)?.kind != .directory {
+      updated.insert(directory)
     }
-    if all != known { try tree.writeRecord(all.sorted(), in: NodePaths.createdDirectories) }
+    if updated != recorded { try tree.writeRecord(updated.sorted(), in: NodePaths.createdDirectories) }
   }
 
-  /// The record stays, as a rollback creates them again.
+  /// Removes the recorded directories that are empty, unless a release needs them.
+  ///
+  /// They stay in the record, because a rollback creates them again.
   func removeEmptyDirectories(notNeededBy release: InstalledRelease?) throws(InstallerError) {
-    guard let known = try tree.readLines(in: NodePaths.createdDirectories) else { return }
+    guard let recorded = try tree.readLines(in: NodePaths.createdDirectories) else { return }
     var needed: Set<String> = []
     if let release {
-      let directories: [String] = release.dataDirectories(in: tree).map { $0.path }
-      needed = Set((Array(release.paths) + directories).flatMap { NodePaths.ancestors(of: $0) } + directories)
+      let dataPaths = release.dataDirectories(in: tree).map { $0.path }
+      needed = Set((Array(release.paths) + dataPaths).flatMap { NodePaths.ancestors(of: $0) } + dataPaths)
     }
-    for folder in known.sorted().reversed() where !needed.contains(folder) {
-      // One that is a mount point by now stays.
-      guard try tree.find(folder)?.kind == .directory else { continue }
-      _ = ignoringIOErrors { () throws(InstallerError) in try tree.removeEmptyFolder(folder) }
+    for directory in recorded.sorted().reversed() where !needed.contains(directory) {
+      guard try tree.find(directory)?.kind == .directory else { continue }
+      // A directory that has become a mount point stays.
+      _ = ignoringIOErrors { () throws(InstallerError) in try tree.removeEmptyFolder(directory) }
     }
   }
 }

@@ -1,132 +1,162 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// What only the release before a switch has. It is hidden before services read their directories again, as a link that
-/// leads nowhere stops many a daemon, and the files that it had replaced return.
+/// The files that the old release of a switch has and the new one lacks.
 ///
-/// Names only change here, so a full disk cannot prevent the way back. Each step can be repeated.
+/// They are *parked* under hidden names before services read their directories again, because a dangling link stops many
+/// daemons. The files that they had replaced then return. This takes only renames, so a full disk cannot prevent a rollback.
+/// Each step can be repeated.
 struct ObsoleteFiles {
   private let tree: NodeTree
-  private let links: [String: String]
-  private let paths: [String]
-  /// Those of them that were drop-ins of the host for a unit that the release has replaced.
-  private let dropIns: [String]
+  private let oldLinks: [String: String]
   private let newLinks: [String: String]
-  private let newMade: [String]
-  private let oldMade: [String]
-  private let setAside: SetAsideFiles
-  /// See `ReplacedDirectories`. The transaction parks them, and has them return.
-  private let replaced: [String]
-  private let treeLinks: Set<String>
-  private let move: WrittenFileMove
+  private let oldRenderedFiles: [String]
+  private let newRenderedFiles: [String]
+  private let oldTreeLinks: Set<String>
+  /// The paths that the old release gives up, including `hostDropIns`.
+  private let obsoletePaths: [String]
+  /// The host's drop-ins that were set aside for units that only the old release replaces.
+  private let hostDropIns: [String]
+  /// The paths of `ReplacedDirectories`. The transaction parks and restores these itself.
+  private let replacedPaths: [String]
+  private let setAsideFiles: SetAsideFiles
+  private let writtenFileMove: WrittenFileMove
 
-  /// Where a file waits until the transaction ends.
+  /// Returns the hidden path at which an obsolete file waits until the transaction ends.
   static func parkedPath(for path: String) -> String {
     NodePaths.hiddenSibling(of: Confinement.pathOutsideProfiles(for: path), kind: "former")
   }
 
-  /// Where the file of a package waits while a release has its path.
+  /// Returns the hidden path at which a package's file is kept while a release occupies its path.
   static func packageBackupPath(for path: String) -> String {
     NodePaths.hiddenSibling(of: path, kind: "package")
   }
 
-  /// - Parameter new: `nil` if no release follows.
-  init(_ tree: NodeTree, of old: InstalledRelease?, replacedBy new: InstalledRelease?) throws(InstallerError)
-  {
+  /// Works out which files a switch makes obsolete, and changes nothing. `new` is `nil` if no release follows.
+  init(
+    _ tree: NodeTree, of old: InstalledRelease?, replacedBy new: InstalledRelease?
+  ) throws(InstallerError) {
     self.tree = tree
-    setAside = try SetAsideFiles(tree)
-    (treeLinks, move) = (Set(old?.treeLinks ?? []), WrittenFileMove(in: tree, to: new))
-    let (staying, made): ([String: String], [String]) = (
-      new?.links ?? [:], new?.manifest.host.madeFiles ?? []
-    )
-    (links, oldMade) = (old?.links ?? [:], old?.manifest.host.madeFiles ?? [])
-    (newLinks, newMade) = (staying, made)
-    let former: Set<String> = old?.paths ?? []
-    dropIns = setAside.hostFilePaths.filter {
-      !former.contains($0) && staying[$0] == nil && old?.owns(dropIn: $0) == true
-        && new?.owns(dropIn: $0) != true
+    setAsideFiles = try SetAsideFiles(tree)
+    writtenFileMove = WrittenFileMove(in: tree, to: new)
+    oldLinks = old?.links ?? [:]
+    oldRenderedFiles = old?.manifest.host.madeFiles ?? []
+    oldTreeLinks = Set(old?.treeLinks ?? [])
+
+    let oldPaths = old?.paths ?? []
+    let newLinks = new?.links ?? [:]
+    let newRenderedFiles = new?.manifest.host.madeFiles ?? []
+    let replacedPaths = old == nil ? [] : ReplacedDirectories(tree, of: old).paths(replacedBy: new)
+    self.newLinks = newLinks
+    self.newRenderedFiles = newRenderedFiles
+    self.replacedPaths = replacedPaths
+
+    hostDropIns = setAsideFiles.hostFilePaths.filter { path in
+      guard !oldPaths.contains(path), newLinks[path] == nil else { return false }
+      return old?.owns(dropIn: path) == true && new?.owns(dropIn: path) != true
     }
-    let replaced: [String] = old == nil ? [] : ReplacedDirectories(tree, of: old).paths(replacedBy: new)
-    self.replaced = replaced
-    paths =
-      links.keys.filter { staying[$0] == nil && !replaced.contains($0) }.sorted()
-      + oldMade.filter { !made.contains($0) } + dropIns
+    let obsoleteLinks = oldLinks.keys.filter { newLinks[$0] == nil && !replacedPaths.contains($0) }.sorted()
+    obsoletePaths = obsoleteLinks + oldRenderedFiles.filter { !newRenderedFiles.contains($0) } + hostDropIns
   }
 
-  /// The paths that get a former file back, with its present name.
+  /// Returns the paths that get a file of the host or of a package back, each with the current name of that file.
   func findReturningFiles() throws(InstallerError) -> [(path: String, name: String)] {
-    var found: [(path: String, name: String)] = []
-    for path in paths where newLinks[path] == nil && !newMade.contains(path) {
-      if let name = try setAside.findBackup(of: path) { found.append((path, name)) }
+    var files: [(path: String, name: String)] = []
+    for path in obsoletePaths where newLinks[path] == nil && !newRenderedFiles.contains(path) {
+      if let backup = try setAsideFiles.findBackup(of: path) { files.append((path, backup)) }
     }
-    return found
+    return files
   }
 
-  /// After the switch. Made files were parked before it: later, one could not be told from a package's that has returned.
+  /// Hides the obsolete links after a switch, and brings back the files that the old release had replaced.
+  ///
+  /// Rendered files are parked before the switch, because later they could not be told from a package's returned file.
   func park() throws(InstallerError) {
-    try each(paths) { path throws(InstallerError) in
-      // A file in a link's place is somebody else's by now.
-      if let target = links[path], try tree.link(path) == target, try !hasReturned(path, to: target) {
+    try changeAndSync(obsoletePaths) { path throws(InstallerError) in
+      // Anything but the release's own link belongs to somebody else.
+      if let target = oldLinks[path], try tree.link(path) == target,
+        try !isRestoredHostLink(at: path, target: target)
+      {
         try tree.rename(path, to: Self.parkedPath(for: path))
       }
-      guard !newMade.contains(path), try tree.status(path) == nil,
-        let former = try setAside.findBackup(of: path)
+      guard !newRenderedFiles.contains(path), try tree.status(path) == nil,
+        let backup = try setAsideFiles.findBackup(of: path)
       else { return }
-      try tree.rename(former, to: path)
+      try tree.rename(backup, to: path)
     }
   }
 
-  /// A link by which the host enables a unit of its own looks like the release's.
-  private func hasReturned(_ path: String, to target: String) throws(InstallerError) -> Bool {
-    guard target != NodePaths.linkTarget(for: path), setAside.recordedBackupPath(for: path) != nil,
-      try setAside.findBackup(of: path) == nil
+  /// Undoes `park` before a rollback, and removes the rendered files that only the new release has.
+  func restore() throws(InstallerError) {
+    let addedRenderedFiles = newRenderedFiles.filter { !oldRenderedFiles.contains($0) }
+    try changeAndSync(addedRenderedFiles) { path throws(InstallerError) in
+      if try tree.status(path)?.kind == .file { try tree.remove(path) }
+    }
+    try changeAndSync(obsoletePaths.filter { newLinks[$0] == nil }) { path throws(InstallerError) in
+      try restoreFile(at: path)
+    }
+  }
+
+  /// Deletes the obsolete files for good, once it is certain that the new release stays.
+  func discard() throws(InstallerError) {
+    try park()
+    try changeAndSync(obsoletePaths) { path throws(InstallerError) in
+      try tree.remove(Self.parkedPath(for: path))
+    }
+    try changeAndSync(replacedPaths) { path throws(InstallerError) in
+      let parkedPath = Self.parkedPath(for: path)
+      try writtenFileMove.moveFiles(fromParked: parkedPath, to: path, exceptLinks: oldLinks)
+      try tree.removeTree(parkedPath)
+    }
+    try removeTimerStamps()
+  }
+
+  /// Returns whether a link enables one of the host's own units and is already back at its path.
+  ///
+  /// Such a link has the same target as the release's.
+  private func isRestoredHostLink(at path: String, target: String) throws(InstallerError) -> Bool {
+    guard target != NodePaths.linkTarget(for: path), setAsideFiles.recordedBackupPath(for: path) != nil,
+      try setAsideFiles.findBackup(of: path) == nil
     else { return false }
     return try tree.find(String(target.dropFirst()))?.kind == .file
   }
 
-  /// Before the way back.
-  func restore() throws(InstallerError) {
-    try each(newMade.filter { !oldMade.contains($0) }) { path throws(InstallerError) in
-      if try tree.status(path)?.kind == .file { try tree.remove(path) }
+  /// Sets aside again the file that has returned to a path, and moves the old release's parked file back there.
+  private func restoreFile(at path: String) throws(InstallerError) {
+    let parkedPath = Self.parkedPath(for: path)
+    let isParked = try tree.status(parkedPath) != nil
+    guard isParked || hostDropIns.contains(path) else { return }
+    if let status = try tree.status(path) {
+      // The directory has data, so `TreeLinks.restoreBlockedLinks` links the tree's entries into it.
+      if status.kind == .directory, oldTreeLinks.contains(path) { return }
+      var backup = setAsideFiles.recordedBackupPath(for: path) ?? Self.packageBackupPath(for: path)
+      if try tree.status(backup) != nil { backup = Self.packageBackupPath(for: path) }
+      try tree.rename(path, to: backup)
     }
-    try each(paths.filter { newLinks[$0] == nil }) { path throws(InstallerError) in
-      let isParked: Bool = try tree.status(Self.parkedPath(for: path)) != nil
-      guard isParked || dropIns.contains(path) else { return }
-      if let status = try tree.status(path) {
-        // It has data, so `TreeLinks.reinstate` links the entries.
-        if status.kind == .directory, treeLinks.contains(path) { return }
-        var name: String = setAside.recordedBackupPath(for: path) ?? Self.packageBackupPath(for: path)
-        if try tree.status(name) != nil { name = Self.packageBackupPath(for: path) }
-        try tree.rename(path, to: name)
-      }
-      if isParked { try tree.rename(Self.parkedPath(for: path), to: path) }
-    }
+    if isParked { try tree.rename(parkedPath, to: path) }
   }
 
-  /// When the new release stays.
-  func discard() throws(InstallerError) {
-    try park()
-    try each(paths) { path throws(InstallerError) in try tree.remove(Self.parkedPath(for: path)) }
-    try each(replaced) { path throws(InstallerError) in
-      try move.moveFiles(fromParked: Self.parkedPath(for: path), to: path, exceptLinks: links)
-      try tree.removeTree(Self.parkedPath(for: path))
-    }
-    for path in paths
-    where path == NodePaths.unitDirectory + NodePaths.lastComponent(of: path) && path.hasSuffix(".timer") {
-      let stamp: String = "var/lib/systemd/timers/stamp-" + NodePaths.lastComponent(of: path)
+  /// Deletes the files in which systemd has recorded the last run of the removed timers.
+  private func removeTimerStamps() throws(InstallerError) {
+    for path in obsoletePaths where path.hasSuffix(".timer") {
+      let unit = NodePaths.lastComponent(of: path)
+      guard path == NodePaths.unitDirectory + unit else { continue }
+      let stamp = "var/lib/systemd/timers/stamp-" + unit
       if try tree.status(path) == nil, try tree.find(stamp) != nil { try tree.remove(stamp) }
     }
   }
 
-  private func each(
-    _ paths: [String], _ body: (String) throws(InstallerError) -> Void
+  /// Calls `change` for each path whose directory exists, and then syncs the directories that may have changed.
+  private func changeAndSync(
+    _ paths: [String], change: (String) throws(InstallerError) -> Void
   ) throws(InstallerError) {
-    var touched: Set<String> = []
-    for path in paths
-    where try touched.contains(NodePaths.parent(of: path)) ? true : tree.hasDirectories(above: path) {
-      try body(path)
-      touched.formUnion([NodePaths.parent(of: path), NodePaths.parent(of: Self.parkedPath(for: path))])
+    var directories: Set<String> = []
+    for path in paths {
+      let parent = NodePaths.parent(of: path)
+      if !directories.contains(parent), try !tree.hasDirectories(above: path) { continue }
+      try change(path)
+      directories.formUnion([parent, NodePaths.parent(of: Self.parkedPath(for: path))])
     }
-    for folder in touched.sorted() { try tree.sync(folder) }
+    try tree.syncDirectories(directories)
   }
 }

@@ -122,6 +122,7 @@ final class ReleaseSwitch {
     console.log(.warning, message)
   }
 
+  /// Starts, restarts and reloads units for the new release, and throws if they do not become healthy.
   private func startUnits(droppedPorts: DroppedPorts?) throws(InstallerError) {
     // A release is only confirmed if all its services run, including unchanged ones that were down before.
     let needsConfirmation = activation.options.confirmationSeconds != nil

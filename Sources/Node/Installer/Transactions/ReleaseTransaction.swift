@@ -1,286 +1,301 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Goes from one release to another, or to none, and finishes or undoes what was cut off.
+/// Switches the node's files from one release to another, in steps that `Recovery` can finish or undo.
 ///
-/// What is visible are links that lead through `current`. New ones are made first and dangle; the rename of `current`
-/// switches all at once; old ones are removed at the end. So there is no moment at which two releases mix. Whatever
-/// takes room on the disk is made before the switch: behind it, and on the way back, names only change and go.
+/// Installed files are links that lead through `current`. New links are created first, and dangle. Renaming `current` then
+/// switches all links at once, and the old ones are removed at the end, so two releases never mix. Everything that takes
+/// disk space is created before the switch. After it, and in a rollback, files are only renamed and removed.
 struct ReleaseTransaction {
+  /// The suffix of a foreign file that was set aside. A number follows if that name is taken.
+  static let setAsideSuffix: String = ".before-imagegen"
+
   let tree: NodeTree
   let log: TransactionLog
-  /// Links that are not there yet, folders that these need, and foreign files that are in their way.
-  private var added: [(path: String, target: String)] = []
-  private var made: [String] = []
-  private var kept: [(path: String, name: String)] = []
+  private var linksToCreate: [(path: String, target: String)] = []
+  /// The directories that the new links need, the outermost first.
+  private var directoriesToCreate: [String] = []
+  /// The files that are in the way, with their new names.
+  private var renames: [(path: String, name: String)] = []
 
   init(_ tree: NodeTree) {
     self.tree = tree
     log = TransactionLog(tree)
   }
 
-  /// Whether it changes more than the pointer among the units of the node.
+  /// Whether the transaction creates or renames anything in systemd's unit directory.
   var changesUnitLinks: Bool {
-    (added.map { $0.path } + kept.map { $0.path }).contains { $0.hasPrefix(NodePaths.unitDirectory) }
+    linksToCreate.contains { $0.path.hasPrefix(NodePaths.unitDirectory) }
+      || renames.contains { $0.path.hasPrefix(NodePaths.unitDirectory) }
   }
 
-  /// Starts a transaction: finds what is to be done to the node's tree, and has it in the log, at once and on the
-  /// disk. `adopt`: foreign files that may be moved away. `hidden`: files that get these names. `leaves`: what `previous` names in the end.
+  // MARK: Beginning
+
+  /// Plans the changes to the node, writes them durably to the log, and prepares the new pointers.
+  ///
+  /// - Parameters:
+  ///   - old: The active release, if any.
+  ///   - new: The release to switch to, which need not be written yet.
+  ///   - stagesRelease: Whether the new release is deleted if the transaction is undone.
+  ///   - foreignFiles: The files that are set aside.
+  ///   - hiddenNames: The names that other files in the way get, by path.
+  ///   - previousID: The release that the pointer `previous` names afterwards.
   mutating func begin(
-    from old: InstalledRelease?, to new: InstalledRelease, stagesRelease stages: Bool,
-    settingAside adopt: Set<String>,
-    hiding hidden: [String: String] = [:],
-    previousID leaves: String?
+    from old: InstalledRelease?, to new: InstalledRelease, stagesRelease: Bool,
+    settingAside foreignFiles: Set<String>, hiding hiddenNames: [String: String], previousID: String?
   ) throws(InstallerError) {
-    // What stands here is of no transaction: each ends without any.
-    for pointer in NodePaths.pointers { try tree.remove(pointer + NodePaths.temporarySuffix) }
-    for path in adopt.union(hidden.keys).sorted() {
-      if let name = hidden[path] {
-        kept.append((path, name))
-      } else {
-        kept.append((path, try Self.findSetAsidePath(for: path, in: tree)))
-      }
-    }
-    var setAside = try SetAsideFiles(tree)
-    try setAside.recordRenames(kept, from: old, to: new)
-    let old: String? = old?.id
+    // Every transaction ends without these, so any that exist are stray.
+    try removeTemporaryPointers()
+    try planRenames(settingAside: foreignFiles, hiding: hiddenNames)
+    var setAsideFiles = try SetAsideFiles(tree)
+    try setAsideFiles.recordRenames(renames, from: old, to: new)
     let walk = FolderWalk(tree)
-    var isThere: [String: Bool] = [:]
-    for (path, target) in new.links.sorted(by: { $0.key < $1.key }) {
-      // The links of the old release stay what they are, unless somebody took one away.
-      let parent = NodePaths.parent(of: path)
-      if isThere[parent] == nil { isThere[parent] = try tree.hasDirectories(above: path) }
-      if isThere[parent] == true {
-        let link = try walk.inFolder(of: path) { tree, name throws(InstallerError) in try tree.link(name) }
-        if link == target, !adopt.contains(path) { continue }
-      }
-      added.append((path, target))
-    }
-    let folders = Set(added.flatMap { NodePaths.ancestors(of: $0.path) })
-    for folder in folders.sorted() where try hidden[folder] != nil ? true : tree.find(folder) == nil {
-      made.append(folder)
-    }
-    let begin = TransactionLog.Record.begin(oldID: old ?? "-", newID: new.id, stagesRelease: stages)
-    let left = leaves == old ? [] : [TransactionLog.Record.previousRelease(leaves ?? "-")]
-    try log.begin(
-      [begin] + left + made.map { .createDirectory($0) } + kept.map { .rename($0.path, to: $0.name) })
+    try planLinks(of: new, replacing: foreignFiles, using: walk)
+    try planDirectories(hiding: hiddenNames)
+    try writeLog(oldID: old?.id, newID: new.id, previousID: previousID, stagesRelease: stagesRelease)
     try removeStagedPointer()
-    try tree.makeLink("sets/" + new.id, at: NodePaths.current + NodePaths.temporarySuffix)
-    if let old { try tree.makeLink("sets/" + old, at: NodePaths.previous + NodePaths.temporarySuffix) }
-    // A disk that is full after the switch has no room for this link. Nothing is staged now, so that name is free.
-    if let leaves, leaves != old {
-      try tree.makeLink("sets/" + leaves, at: NodePaths.staged + NodePaths.temporarySuffix)
-    }
-    // The sync of what is staged has it on the disk as well.
+    try createTemporaryPointers(oldID: old?.id, newID: new.id, previousID: previousID)
     if try Self.readSequenceFloor(in: tree) < new.manifest.sequence {
-      try write(floor: new.manifest.sequence, isDurable: !stages)
+      // Staging a release syncs the whole file system, including this file.
+      try writeTemporarySequenceFloor(new.manifest.sequence, isDurable: !stagesRelease)
     }
   }
 
-  /// Makes what the new release shows, then switches. The release must be on the disk by now: whoever finds these
-  /// links after a crash learns from it which they are. Returns why a written file has not followed.
-  func commit(from old: InstalledRelease?, to new: InstalledRelease) throws(InstallerError) -> InstallerError?
-  {
-    let move: WrittenFileMove = WrittenFileMove(in: tree, to: new)
-    // These links only bridge a moment, and are not worth the last room.
+  /// Returns an unused path to which a foreign file can be renamed, so that no earlier backup is overwritten.
+  static func findSetAsidePath(for path: String, in tree: NodeTree) throws(InstallerError) -> String {
+    var candidate = path + setAsideSuffix
+    var number = 2
+    while try tree.status(candidate) != nil {
+      candidate = "\(path)\(setAsideSuffix).\(number)"
+      number += 1
+    }
+    return candidate
+  }
+
+  /// Chooses a new name for each file that is in the way, and adds it to `renames`.
+  private mutating func planRenames(
+    settingAside foreignFiles: Set<String>, hiding hiddenNames: [String: String]
+  ) throws(InstallerError) {
+    for path in foreignFiles.union(hiddenNames.keys).sorted() {
+      if let name = hiddenNames[path] {
+        renames.append((path, name))
+      } else {
+        renames.append((path, try Self.findSetAsidePath(for: path, in: tree)))
+      }
+    }
+  }
+
+  /// Adds to `linksToCreate` the links of a release that are missing or replace a foreign file.
+  private mutating func planLinks(
+    of release: InstalledRelease, replacing foreignFiles: Set<String>, using walk: FolderWalk
+  ) throws(InstallerError) {
+    var directoryExists: [String: Bool] = [:]
+    for (path, target) in release.links.sorted(by: { $0.key < $1.key }) {
+      let parent = NodePaths.parent(of: path)
+      if directoryExists[parent] == nil { directoryExists[parent] = try tree.hasDirectories(above: path) }
+      if directoryExists[parent] == true {
+        // A link of the old release serves the new one too, unless somebody has removed it.
+        let existingTarget = try walk.inFolder(of: path) { directory, name throws(InstallerError) in
+          try directory.link(name)
+        }
+        if existingTarget == target, !foreignFiles.contains(path) { continue }
+      }
+      linksToCreate.append((path, target))
+    }
+  }
+
+  /// Adds to `directoriesToCreate` the ancestors of the planned links that are missing or about to be hidden.
+  private mutating func planDirectories(hiding hiddenNames: [String: String]) throws(InstallerError) {
+    let ancestors = Set(linksToCreate.flatMap { NodePaths.ancestors(of: $0.path) })
+    for directory in ancestors.sorted() {
+      if hiddenNames[directory] == nil, try tree.find(directory) != nil { continue }
+      directoriesToCreate.append(directory)
+    }
+  }
+
+  /// Writes the IDs of the releases and the planned directories and renames to the transaction log.
+  private func writeLog(
+    oldID: String?, newID: String, previousID: String?, stagesRelease: Bool
+  ) throws(InstallerError) {
+    var records: [TransactionLog.Record] = [
+      .begin(oldID: oldID ?? TransactionLog.noRelease, newID: newID, stagesRelease: stagesRelease)
+    ]
+    if previousID != oldID { records.append(.previousRelease(previousID ?? TransactionLog.noRelease)) }
+    for directory in directoriesToCreate { records.append(.createDirectory(directory)) }
+    for (path, name) in renames { records.append(.rename(path, to: name)) }
+    try log.begin(records)
+  }
+
+  // MARK: Switching
+
+  /// Creates the new release's links, points `current` at it, and hides the old release's obsolete files.
+  ///
+  /// The new release must be on the disk, because a recovery learns from it which links to remove.
+  ///
+  /// - Returns: The first error from moving `WrittenFiles` to the new release. The switch has happened regardless.
+  func commit(
+    from old: InstalledRelease?, to new: InstalledRelease
+  ) throws(InstallerError) -> InstallerError? {
+    let writtenFileMove = WrittenFileMove(in: tree, to: new)
+    // These links only last until the files are moved, and are not worth the last free space.
     if let old, !old.treeLinks.isEmpty, try !DiskReserve(tree: tree).lacksSpace(toCopy: new) {
-      try move.linkFiles(of: old)
+      try writtenFileMove.linkFiles(of: old)
     }
-    var touched = Set<String>()
-    for (path, name) in kept { try tree.rename(path, to: name) }
-    // Before anything takes their names.
-    for folder in Set(kept.map { NodePaths.parent(of: $0.path) }).sorted() { try tree.sync(folder) }
-    for folder in made where try tree.makeMissingFolder(folder, mode: 0o755) {
-      touched.insert(NodePaths.parent(of: folder))
-    }
+    try renameConflictingFiles()
     let walk = FolderWalk(tree)
-    for (path, target) in added {
-      try walk.inFolder(of: path) { tree, name throws(InstallerError) in try tree.makeLink(target, at: name) }
-      touched.insert(NodePaths.parent(of: path))
-    }
-    for folder in touched.sorted() { try tree.sync(folder) }
-    try point(NodePaths.current, to: new.id, by: NodePaths.current)
+    try createDirectoriesAndLinks(using: walk)
+    try setPointer(NodePaths.current, to: new.id, usingTemporaryLinkOf: NodePaths.current)
     try tree.sync(NodePaths.stateDirectory)
     try ObsoleteFiles(tree, of: old, replacedBy: new).park()
     try HostsFile(tree: tree).update(for: new)
-    try move.moveFiles()
-    return move.firstError
+    try writtenFileMove.moveFiles()
+    return writtenFileMove.firstError
   }
 
-  /// Has the release from before active again, or none: the next recovery undoes the rest. The link that was to become
-  /// `previous` names it already.
-  func rollBack(to old: String?) throws(InstallerError) {
-    let active = try InstalledRelease.readID(at: NodePaths.current, in: tree)
-    guard active != old else { return }
-    DiskReserve(tree: tree).enable()
-    if let active, let new = try InstalledRelease.loadIfSupported(id: active, in: tree) {
-      let former = try old.flatMap { id throws(InstallerError) in
-        try InstalledRelease.loadIfSupported(id: id, in: tree)
-      }
-      try ObsoleteFiles(tree, of: former, replacedBy: new).restore()
+  /// Renames the files that are in the way, and syncs that before anything else takes their paths.
+  private func renameConflictingFiles() throws(InstallerError) {
+    for (path, name) in renames { try tree.rename(path, to: name) }
+    try tree.syncDirectories(Set(renames.map { NodePaths.parent(of: $0.path) }))
+  }
+
+  /// Creates the planned directories and links, and syncs them to the disk.
+  private func createDirectoriesAndLinks(using walk: FolderWalk) throws(InstallerError) {
+    var changedDirectories: Set<String> = []
+    for directory in directoriesToCreate {
+      let isNew = try tree.makeMissingFolder(directory, mode: 0o755)
+      if isNew { changedDirectories.insert(NodePaths.parent(of: directory)) }
     }
-    try point(NodePaths.current, to: old, by: NodePaths.previous)
+    for (path, target) in linksToCreate {
+      try walk.inFolder(of: path) { directory, name throws(InstallerError) in
+        try directory.makeLink(target, at: name)
+      }
+      changedDirectories.insert(NodePaths.parent(of: path))
+    }
+    try tree.syncDirectories(changedDirectories)
+  }
+
+  // MARK: Finishing
+
+  /// Makes a switch final: removes obsolete files and releases, updates `previous` and the floor, and deletes the log.
+  func finish(
+    from old: InstalledRelease?, to new: InstalledRelease, previousID: String?
+  ) throws(InstallerError) {
+    try ObsoleteFiles(tree, of: old, replacedBy: new).discard()
+    if let old {
+      // The old release's processes may have written more files before they ended.
+      try WrittenFileMove(in: tree, to: new).moveFiles(fromReleases: [old.id])
+      try CreatedDirectories(tree: tree).removeEmptyDirectories(notNeededBy: new)
+    }
+    updateHostsFileIfPossible(for: new)
+    if let old { try setPreviousPointer(to: previousID, afterSwitchFrom: old.id) }
+    try raiseSequenceFloor(to: new.manifest.sequence)
     try tree.sync(NodePaths.stateDirectory)
+    // Without the log nobody would repeat this step, so it comes first.
+    try removeUnusedReleases()
+    try log.remove()
   }
 
-  /// Has /etc/hosts follow the active release where a transaction ends. That takes room, and a full disk must not keep it from
-  /// ending: `attest` then reports the file.
-  func updateHostsFileIfPossible(for release: InstalledRelease?) {
-    _ = ignoringIOErrors { () throws(InstallerError) in try HostsFile(tree: tree).update(for: release) }
-  }
-
-  /// Keeps a release that was written ahead, and ends the transaction that wrote it.
-  func finishStaging(releaseID id: String) throws(InstallerError) {
-    try point(NodePaths.staged, to: id, by: NodePaths.staged)
+  /// Points `staged` at a release that was written ahead of its installation, and ends the transaction that wrote it.
+  func finishStaging(releaseID: String) throws(InstallerError) {
+    try setPointer(NodePaths.staged, to: releaseID, usingTemporaryLinkOf: NodePaths.staged)
     try tree.sync(NodePaths.stateDirectory)
     try removeUnusedReleases()
     try log.remove()
   }
 
-  /// Only the next switch may use what was staged: its files may be written anew under the same name.
+  /// Updates /etc/hosts for a release, and ignores errors.
+  ///
+  /// A full disk must not keep a transaction from ending. `attest` then reports the file.
+  func updateHostsFileIfPossible(for release: InstalledRelease?) {
+    _ = ignoringIOErrors { () throws(InstallerError) in try HostsFile(tree: tree).update(for: release) }
+  }
+
+  // MARK: Rolling back
+
+  /// Restores the old release's parked files and points `current` at it, or at nothing. `Recovery` undoes the rest.
+  func rollBack(to oldID: String?) throws(InstallerError) {
+    let activeID = try InstalledRelease.readID(at: NodePaths.current, in: tree)
+    guard activeID != oldID else { return }
+    DiskReserve(tree: tree).enable()
+    if let activeID, let new = try InstalledRelease.loadIfSupported(id: activeID, in: tree) {
+      let old = try oldID.flatMap { id throws(InstallerError) in
+        try InstalledRelease.loadIfSupported(id: id, in: tree)
+      }
+      try ObsoleteFiles(tree, of: old, replacedBy: new).restore()
+    }
+    // The link that was to become `previous` already leads to the old release.
+    try setPointer(NodePaths.current, to: oldID, usingTemporaryLinkOf: NodePaths.previous)
+    try tree.sync(NodePaths.stateDirectory)
+  }
+
+  /// Removes the links that one release has and another lacks. Anything else at their paths is foreign, and stays.
+  func removeLinks(
+    of release: InstalledRelease?, missingFrom other: InstalledRelease?
+  ) throws(InstallerError) {
+    guard let release else { return }
+    let remainingLinks = other?.links ?? [:]
+    var changedDirectories: Set<String> = []
+    for (path, target) in release.links.sorted(by: { $0.key < $1.key }) where remainingLinks[path] == nil {
+      guard try tree.hasDirectories(above: path), try tree.link(path) == target else { continue }
+      try tree.remove(path)
+      changedDirectories.insert(NodePaths.parent(of: path))
+    }
+    try tree.syncDirectories(changedDirectories)
+  }
+
+  // MARK: Pointers
+
+  /// Removes the pointer `staged` durably, if it exists.
+  ///
+  /// Only the next switch may use a staged release, because its files may be written again under the same ID.
   func removeStagedPointer() throws(InstallerError) {
     guard try tree.status(NodePaths.staged) != nil else { return }
     try tree.remove(NodePaths.staged)
     try tree.sync(NodePaths.stateDirectory)
   }
 
-  /// Points a name at a set: the commit point, where the name is `current`. `next`: the pointer whose next link says the
-  /// same; it is made where it is not there. Whoever calls syncs the folder.
-  private func point(_ pointer: String, to id: String?, by next: String) throws(InstallerError) {
+  /// Removes the temporary links and files that were to replace `NodePaths.pointers`.
+  func removeTemporaryPointers() throws(InstallerError) {
+    for pointer in NodePaths.pointers { try tree.remove(pointer + NodePaths.temporarySuffix) }
+  }
+
+  /// Creates the links that are later renamed to `current` and `previous`, as the disk may be full by then.
+  private func createTemporaryPointers(
+    oldID: String?, newID: String, previousID: String?
+  ) throws(InstallerError) {
+    try tree.makeLink("sets/" + newID, at: NodePaths.current + NodePaths.temporarySuffix)
+    if let oldID { try tree.makeLink("sets/" + oldID, at: NodePaths.previous + NodePaths.temporarySuffix) }
+    if let previousID, previousID != oldID {
+      // Nothing is staged during a switch, so this name is free.
+      try tree.makeLink("sets/" + previousID, at: NodePaths.staged + NodePaths.temporarySuffix)
+    }
+  }
+
+  /// Points `previous` at a release, or removes it for `nil`, and deletes the temporary links that were not needed.
+  private func setPreviousPointer(to id: String?, afterSwitchFrom oldID: String) throws(InstallerError) {
+    if id == oldID {
+      try setPointer(NodePaths.previous, to: id, usingTemporaryLinkOf: NodePaths.previous)
+    } else {
+      try setPointer(NodePaths.previous, to: id, usingTemporaryLinkOf: NodePaths.staged)
+      try tree.remove(NodePaths.previous + NodePaths.temporarySuffix)
+      try tree.remove(NodePaths.staged + NodePaths.temporarySuffix)
+    }
+  }
+
+  /// Points a pointer at a release atomically, or removes it for `nil`. For `current`, this is the commit point.
+  ///
+  /// It renames the temporary link of `preparedPointer`, after creating it if necessary. The caller syncs the directory.
+  private func setPointer(
+    _ pointer: String, to id: String?, usingTemporaryLinkOf preparedPointer: String
+  ) throws(InstallerError) {
     guard let id else { return try tree.remove(pointer) }
-    let (target, fresh) = ("sets/" + id, next + NodePaths.temporarySuffix)
+    let target = "sets/" + id
     if try tree.link(pointer) == target { return }
-    if try tree.link(fresh) != target {
-      try tree.remove(fresh)
-      try tree.makeLink(target, at: fresh)
+    let temporaryLink = preparedPointer + NodePaths.temporarySuffix
+    if try tree.link(temporaryLink) != target {
+      try tree.remove(temporaryLink)
+      try tree.makeLink(target, at: temporaryLink)
     }
-    try tree.rename(fresh, to: pointer)
-  }
-
-  /// What a foreign file is called that had to make room, with a number after it if that name is taken.
-  static let setAsideSuffix = ".before-imagegen"
-
-  /// A name for a foreign file that nothing has: what was set aside before stays.
-  static func findSetAsidePath(for path: String, in tree: NodeTree) throws(InstallerError) -> String {
-    var name = path + Self.setAsideSuffix
-    var number = 2
-    while try tree.status(name) != nil {
-      name = "\(path)\(Self.setAsideSuffix).\(number)"
-      number += 1
-    }
-    return name
-  }
-
-  /// After the switch: what only the old release showed goes, `previous` names what is to stay beside the new one, the
-  /// transaction ends.
-  func finish(from old: InstalledRelease?, to new: InstalledRelease, previousID leaves: String?)
-    throws(InstallerError)
-  {
-    try ObsoleteFiles(tree, of: old, replacedBy: new).discard()
-    // The former processes have ended only now.
-    if let old { try WrittenFileMove(in: tree, to: new).moveFiles(fromReleases: [old.id]) }
-    if old != nil { try CreatedDirectories(tree: tree).removeEmptyDirectories(notNeededBy: new) }
-    updateHostsFileIfPossible(for: new)
-    if let old {
-      try point(NodePaths.previous, to: leaves, by: leaves == old.id ? NodePaths.previous : NodePaths.staged)
-      if leaves != old.id {
-        for pointer in [NodePaths.previous, NodePaths.staged] {
-          try tree.remove(pointer + NodePaths.temporarySuffix)
-        }
-      }
-    }
-    try raise(floor: new.manifest.sequence)
-    try tree.sync(NodePaths.stateDirectory)
-    // Before the log goes: what it does not speak of any more must be gone.
-    try removeUnusedReleases()
-    try log.remove()
-  }
-
-  /// Removes links of one release that the other does not have; a file in a link's place is somebody else's by now.
-  func removeLinks(of release: InstalledRelease?, missingFrom other: InstalledRelease?) throws(InstallerError)
-  {
-    guard let release else { return }
-    let staying = other?.links ?? [:]
-    var touched = Set<String>()
-    for (path, target) in release.links.sorted(by: { $0.key < $1.key }) where staying[path] == nil {
-      guard try tree.hasDirectories(above: path), try tree.link(path) == target else { continue }
-      try tree.remove(path)
-      touched.insert(NodePaths.parent(of: path))
-    }
-    for folder in touched.sorted() { try tree.sync(folder) }
-  }
-
-  /// The highest sequence that was ever active: never lowered, never torn.
-  private func raise(floor: Int) throws(InstallerError) {
-    guard try Self.readSequenceFloor(in: tree) < floor else { return }
-    let fresh = NodePaths.sequenceFloor + NodePaths.temporarySuffix
-    if try tree.status(fresh) == nil { try write(floor: floor, isDurable: true) }
-    try tree.rename(fresh, to: NodePaths.sequenceFloor)
-  }
-
-  private func write(floor: Int, isDurable: Bool) throws(InstallerError) {
-    let fresh = NodePaths.sequenceFloor + NodePaths.temporarySuffix
-    try tree.createFile(fresh, with: Array("\(floor)\n".utf8), isDurable: isDurable)
-  }
-
-  /// The lowest sequence that may be installed.
-  static func readSequenceFloor(in tree: NodeTree) throws(InstallerError) -> Int {
-    let bytes = try tree.read(NodePaths.sequenceFloor, limit: 64) ?? []
-    return Int(String(decoding: bytes.filter { $0 != 10 }, as: UTF8.self)) ?? 0
-  }
-
-  /// Whether the installer gives a release, or the stage of one, such a name: a digest, a number if there are several.
-  static func isReleaseDirectoryName(_ name: String) -> Bool {
-    let parts = name.utf8.split(separator: 46, omittingEmptySubsequences: false)
-    let isDigest =
-      parts[0].count == 64 && parts[0].allSatisfy { (48...57).contains($0) || (97...102).contains($0) }
-    return isDigest
-      && parts.dropFirst().allSatisfy { part in
-        part.elementsEqual("stage".utf8) || !part.isEmpty && part.allSatisfy { (48...57).contains($0) }
-      }
-  }
-
-  /// Those that a pointer or the active release names.
-  func readReferencedReleaseIDs(includingEarlier keepsEarlier: Bool = true) throws(InstallerError) -> Set<
-    String
-  > {
-    var keep = Set<String>()
-    for pointer in [NodePaths.current, NodePaths.previous, NodePaths.staged] {
-      if let id = try InstalledRelease.readID(at: pointer, in: tree) { keep.insert(id) }
-    }
-    if keepsEarlier, let active = try InstalledRelease.readID(at: NodePaths.current, in: tree) {
-      keep.formUnion(try InstalledRelease.readEarlierIDs(of: active, in: tree))
-    }
-    return keep
-  }
-
-  /// Removes releases that neither a pointer nor the active release names and that no service uses, and nothing else.
-  @discardableResult
-  func removeUnusedReleases(keepingEarlier keepsEarlier: Bool = true) throws(InstallerError) -> [String] {
-    var keep: Set<String> = try readReferencedReleaseIDs(includingEarlier: keepsEarlier)
-    keep.formUnion(try holdersOfWrittenFiles(besides: keep))
-    var gone: [String] = []
-    for folder in [NodePaths.sets, NodePaths.releases] {
-      guard try tree.status(folder) != nil else { continue }
-      var isChanged = false
-      if folder == NodePaths.releases { keep.formUnion(ReleasesInUse(tree: tree).releaseIDs) }
-      for name in try tree.list(folder) where !keep.contains(name) && Self.isReleaseDirectoryName(name) {
-        try tree.removeTree(folder + "/" + name)
-        gone.append(folder + "/" + name)
-        isChanged = true
-      }
-      if isChanged { try tree.sync(folder) }
-    }
-    return gone
-  }
-
-  /// Empties the other releases of written files. Returns those that still have some, or may get more from a running service.
-  private func holdersOfWrittenFiles(besides kept: Set<String>) throws(InstallerError) -> [String] {
-    let others: [String] = try WrittenFiles.findReleasesWithTrees(in: tree).filter { !kept.contains($0) }
-    guard !others.isEmpty else { return [] }
-    let move: WrittenFileMove = WrittenFileMove(
-      in: tree, to: try InstalledRelease.load(at: NodePaths.current, in: tree))
-    try move.moveFiles(fromReleases: others)
-    return move.failedReleaseIDs + ReleasesInUse(tree: tree).releaseIDs.filter(others.contains)
+    try tree.rename(temporaryLink, to: pointer)
   }
 }

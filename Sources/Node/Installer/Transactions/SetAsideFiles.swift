@@ -1,65 +1,69 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Which of the files that were renamed to make room are the host's own, and return when no release has their path. The
-/// others are edits of a release's file, and never do.
+/// The record of the files that were renamed to make way for a release.
+///
+/// The host's own files return when no release has their path any more. Edits of a release's files never return.
 struct SetAsideFiles {
+  /// The entry for a path at which the only file that was set aside is an edit.
+  private static let editMarker: String = "edit"
+
   private let tree: NodeTree
-  /// By the path that a file has had: what its name ends with now, or `edit`. Earlier installers have recorded nothing.
-  private var endings: [String: String]
+  /// The suffix that each file has got, or `editMarker`, by original path. Earlier installers recorded nothing.
+  private var suffixes: [String: String]
 
-  /// The only file that was set aside at this path is an edit.
-  private static let edit: String = "edit"
-
+  /// Reads the record from the node.
   init(_ tree: NodeTree) throws(InstallerError) {
     self.tree = tree
-    endings = try tree.readWordsByPath(in: NodePaths.setAside) ?? [:]
+    suffixes = try tree.readWordsByPath(in: NodePaths.setAside) ?? [:]
   }
 
-  /// Where the host is known to have had a file of its own.
-  var hostFilePaths: [String] { endings.keys.filter { endings[$0] != Self.edit }.sorted() }
+  /// The sorted paths at which the host is known to have had a file of its own.
+  var hostFilePaths: [String] { suffixes.keys.filter { suffixes[$0] != Self.editMarker }.sorted() }
 
-  /// The name under which the host's file waits, or would wait again.
+  /// Returns where the host's file is kept while it is set aside, or `nil` if none is recorded for this path.
   func recordedBackupPath(for path: String) -> String? {
-    endings[path].flatMap { $0 == Self.edit ? nil : path + $0 }
+    guard let suffix = suffixes[path], suffix != Self.editMarker else { return nil }
+    return path + suffix
   }
 
-  /// The file that returns to a path: that of a package, or the host's own.
+  /// Returns the existing backup that is to return to a path: a package's file, or else the host's own.
   func findBackup(of path: String) throws(InstallerError) -> String? {
-    if try tree.find(ObsoleteFiles.packageBackupPath(for: path)) != nil {
-      return ObsoleteFiles.packageBackupPath(for: path)
-    }
-    guard
-      let name = endings[path] == nil
-        ? path + ReleaseTransaction.setAsideSuffix : recordedBackupPath(for: path)
-    else {
-      return nil
-    }
-    return try tree.find(name) == nil ? nil : name
+    let packageBackup = ObsoleteFiles.packageBackupPath(for: path)
+    if try tree.find(packageBackup) != nil { return packageBackup }
+    let suffix = suffixes[path] ?? ReleaseTransaction.setAsideSuffix
+    guard suffix != Self.editMarker else { return nil }
+    let hostBackup = path + suffix
+    return try tree.find(hostBackup) == nil ? nil : hostBackup
   }
 
-  /// Before a switch, as it takes room on the disk.
+  /// Records for each file that a switch is about to set aside whether it is the host's or an edit.
   ///
-  /// - Parameter kept: The files that are about to be renamed.
+  /// Call it before the switch, because it takes disk space.
   mutating func recordRenames(
-    _ kept: [(path: String, name: String)], from old: InstalledRelease?, to new: InstalledRelease
+    _ renames: [(path: String, name: String)], from old: InstalledRelease?, to new: InstalledRelease
   ) throws(InstallerError) {
-    let (before, taken) = (endings, old?.paths ?? [])
-    // What an earlier installer has set aside, so that the way back finds it.
-    for path in taken.subtracting(new.paths).union(kept.map { $0.path }.filter { taken.contains($0) })
-    where endings[path] == nil {
-      if try tree.find(path + ReleaseTransaction.setAsideSuffix) != nil {
-        endings[path] = ReleaseTransaction.setAsideSuffix
+    let recordedSuffixes = suffixes
+    let oldPaths = old?.paths ?? []
+    let renamedOldPaths = renames.map { $0.path }.filter { oldPaths.contains($0) }
+    try addUnrecordedBackups(of: oldPaths.subtracting(new.paths).union(renamedOldPaths))
+    for (path, name) in renames where name.hasPrefix(path) {
+      let suffix = String(decoding: Array(name.utf8.dropFirst(path.utf8.count)), as: UTF8.self)
+      let isEdit = oldPaths.contains(path) || old?.owns(dropIn: path) == true
+      if !isEdit {
+        suffixes[path] = suffix
+      } else if suffixes[path] == nil || suffixes[path] == suffix {
+        suffixes[path] = Self.editMarker
       }
     }
-    for (path, name) in kept where name.hasPrefix(path) {
-      let ending: String = String(decoding: Array(name.utf8.dropFirst(path.utf8.count)), as: UTF8.self)
-      if taken.contains(path) || old?.owns(dropIn: path) == true {
-        if endings[path] == nil || endings[path] == ending { endings[path] = Self.edit }
-      } else {
-        endings[path] = ending
-      }
+    if suffixes != recordedSuffixes { try tree.writeRecord(suffixes, in: NodePaths.setAside) }
+  }
+
+  /// Adds entries for the files that an earlier installer has set aside at these paths, so that a rollback finds them.
+  private mutating func addUnrecordedBackups(of paths: Set<String>) throws(InstallerError) {
+    let suffix = ReleaseTransaction.setAsideSuffix
+    for path in paths where suffixes[path] == nil {
+      if try tree.find(path + suffix) != nil { suffixes[path] = suffix }
     }
-    if endings != before { try tree.writeRecord(endings, in: NodePaths.setAside) }
   }
 }
