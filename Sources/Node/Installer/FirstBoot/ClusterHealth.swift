@@ -2,121 +2,147 @@ internal import Bundles
 internal import Encodings
 internal import InstallerCalls
 
-/// Asks every endpoint of this node and every voter of its clusters, until all is well or time is up, and tells the
-/// journal, a file of metrics, and whoever the fleet names.
+/// The `cluster-health` command, which checks every service of this node and every voter of its clusters.
 struct ClusterHealth {
-  let run: FirstBootRun
-  let plan: FirstBootPlan
-  let facts: ClusterConfiguration?
+  private struct ServiceHealth {
+    var name: String
+    var isLive: Bool
+    /// The reason why the service is not ready, or `nil` if it is.
+    var failureReason: String?
 
-  private struct State {
-    var services: [(name: String, isLive: Bool, isReady: Bool, reason: String?)] = []
+    var isReady: Bool { failureReason == nil }
+  }
+
+  /// The results of one round of checks.
+  private struct Snapshot {
+    var services: [ServiceHealth] = []
     var clusters: [Voters.Attendance] = []
 
     var isHealthy: Bool { services.allSatisfy { $0.isReady } && clusters.allSatisfy { $0.hasMajority } }
+
+    /// A line that lists the services that are not ready and the clusters without a majority.
+    var problemSummary: String {
+      let serviceProblems = services.filter { !$0.isReady }.map { "\($0.name) (\($0.failureReason ?? ""))" }
+      let clusterProblems = clusters.filter { !$0.hasMajority }.map { cluster in
+        let absent = cluster.absentVoters.joined(separator: ", ")
+        return
+          "\(cluster.name) has \(cluster.presentCount) of \(cluster.voterCount) voters; missing: \(absent)"
+      }
+      return (serviceProblems + clusterProblems).joined(separator: "; ")
+    }
   }
 
-  /// Whether all is well in the end.
-  func isWell() -> Bool {
-    var state = look()
-    let patience = run.options.timeout.map { $0 * 1000 } ?? plan.patience
-    let isHealthy = run.wait(
-      milliseconds: patience,
-      {
-        state = look()
-        return state.isHealthy ? nil : summary(state)
-      }
-    ) { run.console.log(.info, "Waiting for the cluster", fields: [.init("reason", .string($0))]) }
-    let report = report(state)
-    run.console.log(
-      isHealthy ? .info : .error, isHealthy ? "Cluster healthy" : "Cluster not healthy: \(summary(state))",
-      fields: [.init("report", report)])
-    run.console.printResult(
-      run.context.options.isJSON ? report.compact : Array((isHealthy ? "healthy" : "not healthy").utf8))
-    write(metrics(state))
-    post(report)
+  private static let webhookTimeoutSeconds: Int = 10
+
+  let run: FirstBootRun
+  let plan: FirstBootPlan
+  let configuration: ClusterConfiguration?
+
+  /// Waits until everything is healthy or the timeout expires, and returns whether it is healthy.
+  ///
+  /// The result goes to the log, the standard output, a metrics file, and the fleet's webhook if it has one.
+  func waitAndReport() -> Bool {
+    var snapshot = takeSnapshot()
+    let timeout = run.options.timeout.map { $0 * 1000 } ?? plan.patience
+    let isHealthy = run.poll(timeoutMilliseconds: timeout) {
+      snapshot = takeSnapshot()
+      return snapshot.isHealthy ? nil : snapshot.problemSummary
+    } onNewReason: { reason in
+      run.console.log(.info, "Waiting for the cluster", fields: [.init("reason", .string(reason))])
+    }
+    let report = makeReport(from: snapshot)
+    let message = isHealthy ? "Cluster healthy" : "Cluster not healthy: \(snapshot.problemSummary)"
+    run.console.log(isHealthy ? .info : .error, message, fields: [.init("report", report)])
+    let verdict = isHealthy ? "healthy" : "not healthy"
+    run.console.printResult(run.context.options.isJSON ? report.compact : Array(verdict.utf8))
+    writeMetrics(makeMetrics(from: snapshot))
+    postToWebhook(report)
     return isHealthy
   }
 
-  private func look() -> State {
-    let prober = Prober(calls: run.calls, clients: run.clients(plan, facts))
-    var state = State()
+  /// Probes every service and contacts every voter once.
+  private func takeSnapshot() -> Snapshot {
+    let prober = Prober(calls: run.calls, clients: run.makeClients(plan: plan, configuration: configuration))
+    var snapshot = Snapshot()
     for service in plan.services.sorted(by: { $0.name < $1.name }) {
-      let live = service.live.flatMap { prober.refusal($0) }
-      // What does not live need not be asked whether it is ready.
-      let ready = live == nil ? service.ready.flatMap { prober.refusal($0) } : live
-      state.services.append((service.name, live == nil, ready == nil, ready))
+      let livenessFailure = service.live.flatMap { prober.failureReason(of: $0) }
+      // A service that is not live need not be probed for readiness.
+      let failureReason = livenessFailure ?? service.ready.flatMap { prober.failureReason(of: $0) }
+      snapshot.services.append(
+        ServiceHealth(name: service.name, isLive: livenessFailure == nil, failureReason: failureReason))
     }
-    state.clusters = Voters(tree: run.tree, plan: plan, facts: facts).attendance()
-    return state
-  }
-
-  private func summary(_ state: State) -> String {
-    let ill = state.services.filter { !$0.isReady }.map { "\($0.name) (\($0.reason ?? ""))" }
-    let small = state.clusters.filter { !$0.hasMajority }.map {
-      "\($0.name) has \($0.present) of \($0.voters) voters; missing: \($0.absent.joined(separator: ", "))"
-    }
-    return (ill + small).joined(separator: "; ")
+    snapshot.clusters = Voters(tree: run.tree, plan: plan, configuration: configuration).checkAttendance()
+    return snapshot
   }
 
   // MARK: Reports
 
-  private func joined(_ name: String) -> String? {
-    let markers = Markers(tree: run.tree, folder: plan.state)
+  /// Returns the time at which a service joined its cluster or was initialized, or `nil` without a readable marker.
+  private func readJoinTime(ofService name: String) -> String? {
+    let markers = StepMarkers(tree: run.tree, directory: plan.state)
     do throws(InstallerError) {
-      if let time = try markers.time("\(name)-joined") { return time }
-      return try markers.time("\(name)-initialized")
+      if let time = try markers.readTimestamp(of: "\(name)-joined") { return time }
+      return try markers.readTimestamp(of: "\(name)-initialized")
     } catch {
       return nil
     }
   }
 
-  private func report(_ state: State) -> JSONValue {
-    let services = state.services.map { service in
+  /// Returns a snapshot as a JSON report, together with the current time and the services' join times.
+  private func makeReport(from snapshot: Snapshot) -> JSONValue {
+    let services = snapshot.services.map { service in
       JSONValue.object([
-        "service": .string(service.name), "live": .bool(service.isLive), "ready": .bool(service.isReady),
-        "reason": service.reason.map { .string($0) }, "joined": joined(service.name).map { .string($0) },
+        "service": .string(service.name),
+        "live": .bool(service.isLive),
+        "ready": .bool(service.isReady),
+        "reason": service.failureReason.map { .string($0) },
+        "joined": readJoinTime(ofService: service.name).map { .string($0) },
       ])
     }
-    let clusters = state.clusters.map { cluster in
+    let clusters = snapshot.clusters.map { cluster in
       JSONValue.object([
-        "service": .string(cluster.name), "voters": .integer(cluster.voters),
-        "present": .integer(cluster.present),
-        "needed": .integer(cluster.needed), "absent": .strings(cluster.absent),
+        "service": .string(cluster.name),
+        "voters": .integer(cluster.voterCount),
+        "present": .integer(cluster.presentCount),
+        "needed": .integer(cluster.majorityCount),
+        "absent": .strings(cluster.absentVoters),
       ])
     }
     return .object([
-      "node": .string(plan.node), "cluster": facts.map { .string($0.cluster) },
+      "node": .string(plan.node),
+      "cluster": configuration.map { .string($0.clusterName) },
       "timestamp": .string(Timestamp(secondsSince1970: run.calls.seconds()).text),
-      "healthy": .bool(state.isHealthy),
-      "services": .array(services), "clusters": .array(clusters),
+      "healthy": .bool(snapshot.isHealthy),
+      "services": .array(services),
+      "clusters": .array(clusters),
     ])
   }
 
-  /// The text format of Prometheus, for its collector of text files.
-  private func metrics(_ state: State) -> String {
+  /// Returns a snapshot in the text format of Prometheus, for its textfile collector.
+  private func makeMetrics(from snapshot: Snapshot) -> String {
     var text = "# HELP imagegen_node_healthy Whether all endpoints and quorums of the node are healthy.\n"
     text += "# TYPE imagegen_node_healthy gauge\n"
-    text += "imagegen_node_healthy{node=\"\(plan.node)\"} \(state.isHealthy ? 1 : 0)\n"
+    text += "imagegen_node_healthy{node=\"\(plan.node)\"} \(snapshot.isHealthy ? 1 : 0)\n"
     text += "# HELP imagegen_service_ready Whether the service passes its health check.\n"
     text += "# TYPE imagegen_service_ready gauge\n"
-    for service in state.services {
+    for service in snapshot.services {
       text +=
         "imagegen_service_ready{node=\"\(plan.node)\",service=\"\(service.name)\"} \(service.isReady ? 1 : 0)\n"
     }
     text += "# HELP imagegen_cluster_voters_present Number of voters that accept connections.\n"
     text += "# TYPE imagegen_cluster_voters_present gauge\n"
-    for cluster in state.clusters {
+    for cluster in snapshot.clusters {
       text +=
-        "imagegen_cluster_voters_present{node=\"\(plan.node)\",cluster=\"\(cluster.name)\"} \(cluster.present)\n"
+        "imagegen_cluster_voters_present{node=\"\(plan.node)\",cluster=\"\(cluster.name)\"} \(cluster.presentCount)\n"
     }
-    return text + "# HELP imagegen_health_timestamp_seconds Time of this check.\n"
-      + "# TYPE imagegen_health_timestamp_seconds gauge\n"
-      + "imagegen_health_timestamp_seconds{node=\"\(plan.node)\"} \(run.calls.seconds())\n"
+    text += "# HELP imagegen_health_timestamp_seconds Time of this check.\n"
+    text += "# TYPE imagegen_health_timestamp_seconds gauge\n"
+    text += "imagegen_health_timestamp_seconds{node=\"\(plan.node)\"} \(run.calls.seconds())\n"
+    return text
   }
 
-  /// Beside the markers: a step writes nowhere else.
-  private func write(_ text: String) {
+  /// Writes the metrics file next to the markers, as a step writes nowhere else. A failure is logged as a warning.
+  private func writeMetrics(_ text: String) {
     do throws(InstallerError) {
       try run.tree.makeDirectories(plan.state)
       try run.tree.writeAtomically(
@@ -126,16 +152,20 @@ struct ClusterHealth {
     }
   }
 
-  private func post(_ report: JSONValue) {
-    guard let webhook = facts?.webhook else { return }
-    // A receiver may be somebody else's: this node's certificate is not shown, and the system's authorities count too.
+  /// Posts the report to the webhook, if one is configured. A failure is logged as a warning.
+  ///
+  /// The receiver may be a third party, so the node presents no certificate and also trusts the system's authorities.
+  private func postToWebhook(_ report: JSONValue) {
+    guard let url = configuration?.webhookURL else { return }
+    let clients = run.makeClients(plan: plan, configuration: configuration) + [run.makeClient()]
+    let request = WebRequest(url: url, method: "POST", body: report.compact)
     var reason = ""
-    for var client in WebClient.distinct(run.clients(plan, facts) + [run.client()], for: webhook) {
+    for var client in WebClient.candidates(among: clients, for: url) {
       client.identity = nil
-      switch client.send(WebRequest(url: webhook, method: "POST", body: report.compact), timeoutSeconds: 10) {
+      switch client.send(request, timeoutSeconds: Self.webhookTimeoutSeconds) {
       case .status(200...299, _, _): return
       case .status(let status, _, _): reason = "HTTP \(status)"
-      case .failure(let failure): reason = failure.summary
+      case .failure(let error): reason = error.summary
       }
     }
     run.console.log(.warning, "cannot send the report: \(reason)")

@@ -2,143 +2,162 @@ internal import Bundles
 internal import Encodings
 internal import InstallerCalls
 
-/// The steps of one service.
+/// The first-boot steps of one service: waiting for its health, forming or joining its cluster, and its initial setup.
 struct FirstBootStep {
   let run: FirstBootRun
   let plan: FirstBootPlan
-  let facts: ClusterConfiguration?
+  let configuration: ClusterConfiguration?
   let service: FirstBootPlan.Service
 
   private var console: Console { run.console }
-  private var calls: any InstallerCalls { run.calls }
-  private var markers: Markers { Markers(tree: run.tree, folder: plan.state) }
-  private var clients: [WebClient] { run.clients(plan, facts) }
-  private var prober: Prober { Prober(calls: calls, clients: clients) }
+  private var markers: StepMarkers { .init(tree: run.tree, directory: plan.state) }
+  private var clients: [WebClient] { run.makeClients(plan: plan, configuration: configuration) }
+  private var sender: StepRequestSender { .init(run: run, clients: clients) }
+  /// The service's readiness probe, or its liveness probe if it has none.
+  private var readinessProbe: BundleManifest.Probe? { service.ready ?? service.live }
+  /// The name of the SRV records that list the leaders, from the command line or else from the plan.
+  private var leaderRecordName: String? { run.options.leaderRecords ?? service.join?.leaderRecords }
 
   // MARK: Health
 
-  /// Waits until the service can do its work; with `--live` until it lives, which a node alone does as well.
-  func health() -> Bool {
-    let probe = run.options.checksLivenessOnly ? service.live ?? service.ready : service.ready ?? service.live
+  /// Waits until the service is ready, and returns `false` on a timeout.
+  ///
+  /// With `--live` it only waits for liveness, which a node reaches without its cluster.
+  func waitUntilHealthy() -> Bool {
+    let probe = run.options.checksLivenessOnly ? service.live ?? service.ready : readinessProbe
     let request = service.join?.request ?? service.setup?.request
-    let patience = run.options.timeout.map { $0 * 1000 } ?? request?.patience
-    guard waitFor(probe, patience ?? plan.patience) else { return false }
+    let timeout = run.options.timeout.map { $0 * 1000 } ?? request?.patience
+    guard wait(for: probe, timeoutMilliseconds: timeout ?? plan.patience) else { return false }
     console.log(.info, "Service healthy")
     return true
   }
 
-  private func waitFor(_ probe: BundleManifest.Probe?, _ patience: Int) -> Bool {
+  /// Polls a probe, logs the progress, and returns whether it passed in time. A `nil` probe passes at once.
+  private func wait(for probe: BundleManifest.Probe?, timeoutMilliseconds: Int) -> Bool {
     guard let probe else { return true }
-    let isHealthy = run.wait(milliseconds: patience, { prober.refusal(probe) }) { reason in
-      var more = [JSONValue.Member("reason", .string(reason))]
-      let missing = probe.quorum.map { absent($0) } ?? []
-      if !missing.isEmpty { more.append(.init("waiting_for", .strings(missing))) }
-      console.log(.info, missing.isEmpty ? "Waiting for health" : "Waiting for a quorum", fields: more)
+    let prober = Prober(calls: run.calls, clients: clients)
+    let isHealthy = run.poll(timeoutMilliseconds: timeoutMilliseconds) {
+      prober.failureReason(of: probe)
+    } onNewReason: { reason in
+      logWaiting(reason: reason, quorum: probe.quorum)
     }
     if !isHealthy { console.log(.error, "Health check timeout") }
     return isHealthy
   }
 
-  /// The voters of a cluster that take no connection.
-  private func absent(_ group: String) -> [String] {
-    Voters(tree: run.tree, plan: plan, facts: facts).absent(group)
+  /// Logs why a probe still fails. If it needs a quorum, this contacts the voters and lists the unreachable ones.
+  private func logWaiting(reason: String, quorum: String?) {
+    var fields = [JSONValue.Member("reason", .string(reason))]
+    var absentVoters: [String] = []
+    if let quorum {
+      let voters = Voters(tree: run.tree, plan: plan, configuration: configuration)
+      absentVoters = voters.findAbsentVoters(inClusterNamed: quorum)
+    }
+    if !absentVoters.isEmpty { fields.append(.init("waiting_for", .strings(absentVoters))) }
+    console.log(.info, absentVoters.isEmpty ? "Waiting for health" : "Waiting for a quorum", fields: fields)
   }
 
   // MARK: Forming and joining a cluster
 
-  /// A node that forms the cluster asks nobody: it waits for the others, and leaves its marker. Its unit follows the
-  /// service whenever a joining node would ask.
-  func bootstrap() throws(ConfigurationFault) -> StepOutcome {
+  /// Waits until the cluster that this node forms is ready, and writes the marker. It sends no join request.
+  ///
+  /// Its unit runs after the service, regardless of when a joining node would send its request.
+  func bootstrapCluster() throws(ConfigurationFault) -> StepOutcome {
     guard let join = service.join else {
       throw ConfigurationFault("\(service.name) has no cluster to bootstrap")
     }
-    if let outcome = try alreadyMember() { return outcome }
-    try demand(isBootstrap: true)
-    guard waitFor(service.ready ?? service.live, join.request.patience) else { return .gaveUp }
-    return mark("initialized", "Cluster initialized")
+    if try warnIfAlreadyMember() { return .alreadyMember }
+    try requireConfiguredMode(isBootstrap: true)
+    guard wait(for: readinessProbe, timeoutMilliseconds: join.request.patience) else { return .failed }
+    return recordCompletion(marker: "initialized", logging: "Cluster initialized")
   }
 
-  /// Asks the leader to take this node in.
-  func join() throws(ConfigurationFault) -> StepOutcome {
+  /// Asks a leader to admit this node to the cluster, and writes the marker.
+  func joinCluster() throws(ConfigurationFault) -> StepOutcome {
     guard let join = service.join else { throw ConfigurationFault("\(service.name) has no cluster to join") }
-    if let outcome = try alreadyMember() { return outcome }
-    try demand(isBootstrap: false)
-    var discovered = leadersInDNS()
-    var leaders = try leaders(discovered: discovered)
-    let problems = Preflight(run: run, plan: plan, facts: facts).problems(leaders: leaders)
-    for problem in problems { console.log(.error, "Preflight failed: \(problem)") }
-    guard problems.isEmpty else { return .gaveUp }
-    guard waitFor(probe(at: join.moment), join.request.patience) else { return .gaveUp }
-    let sent = send(join.request, what: "Join request") { attempt in
-      // When a rack is switched on, its name server may be later than this node.
+    if try warnIfAlreadyMember() { return .alreadyMember }
+    try requireConfiguredMode(isBootstrap: false)
+    var discovered = discoverLeaders()
+    var leaders = try selectLeaders(discovered: discovered)
+    guard runPreflightChecks(leaders: leaders),
+      wait(for: requiredProbe(forJoiningAt: join.moment), timeoutMilliseconds: join.request.patience)
+    else { return .failed }
+    let requestOutcome = sender.send(join.request, named: "Join request") { attempt in
+      // When a rack is switched on, its name server may start later than this node.
       if attempt > 1, discovered.isEmpty {
-        discovered = leadersInDNS()
+        discovered = discoverLeaders()
         leaders += discovered.filter { !leaders.contains($0) }
       }
       return leaders[(attempt - 1) % leaders.count]
     }
-    switch sent {
-    case .accepted: return mark("joined", "Successfully joined cluster")
-    case .already(let status):
+    switch requestOutcome {
+    case .accepted:
+      return recordCompletion(marker: "joined", logging: "Successfully joined cluster")
+    case .alreadyDone(let status):
       console.log(.warning, "Node already member of cluster (HTTP \(status))")
-      let outcome = mark("joined", nil)
-      return outcome == .done ? .already : outcome
-    case .refused:
+      return recordCompletion(marker: "joined", logging: nil) == .succeeded ? .alreadyMember : .failed
+    case .attemptsExhausted:
       console.log(.error, "Failed to join cluster after \(join.request.retry.attempts) attempts")
-      return .gaveUp
+      return .failed
     }
   }
 
-  /// cluster-config.json decides: a node that joined the cluster which it is to form, or the other way round, would leave
-  /// two of them.
-  private func demand(isBootstrap: Bool) throws(ConfigurationFault) {
-    guard let facts, facts.isBootstrap != isBootstrap else { return }
+  /// Logs each problem that the preflight checks find, and returns whether they all passed.
+  private func runPreflightChecks(leaders: [String]) -> Bool {
+    let preflight = Preflight(
+      tree: run.tree, stateDirectory: plan.state, certificates: configuration?.certificates)
+    let problems = preflight.findProblems(leaders: leaders)
+    for problem in problems { console.log(.error, "Preflight failed: \(problem)") }
+    return problems.isEmpty
+  }
+
+  /// Throws if the `bootstrap` setting of cluster-config.json differs from the given one.
+  ///
+  /// A node that joined the cluster which it should form, or the other way round, would leave two clusters.
+  private func requireConfiguredMode(isBootstrap: Bool) throws(ConfigurationFault) {
+    guard let configuration, configuration.isBootstrap != isBootstrap else { return }
     throw ConfigurationFault(
       """
-      cluster-config.json sets bootstrap to \(facts.isBootstrap); \
+      cluster-config.json sets bootstrap to \(configuration.isBootstrap); \
       run `imagegen-install \(isBootstrap ? "join" : "bootstrap") \(service.name)`, or change the file
       """)
   }
 
-  private func probe(at moment: FirstBootPlan.Moment) -> BundleManifest.Probe? {
+  /// Returns the probe that must pass before the join request is sent, if there is one.
+  private func requiredProbe(forJoiningAt moment: FirstBootPlan.Moment) -> BundleManifest.Probe? {
     switch moment {
     case .beforeStart: nil
     case .afterLive: service.live
-    case .afterReady: service.ready ?? service.live
+    case .afterReady: readinessProbe
     }
   }
 
-  private func alreadyMember() throws(ConfigurationFault) -> StepOutcome? {
-    do throws(InstallerError) {
-      for marker in ["joined", "initialized"] where try markers.isThere("\(service.name)-\(marker)") {
-        console.log(.warning, "Node already member of cluster (marker .\(service.name)-\(marker))")
-        return .already
-      }
-      return nil
-    } catch {
-      throw ConfigurationFault(error.message)
+  /// Logs a warning and returns `true` if a marker shows that this node has joined or formed the cluster.
+  private func warnIfAlreadyMember() throws(ConfigurationFault) -> Bool {
+    for marker in ["joined", "initialized"] where try hasMarker(marker) {
+      console.log(.warning, "Node already member of cluster (marker .\(service.name)-\(marker))")
+      return true
     }
+    return false
   }
 
-  /// Whom to ask: those of the command line, then the leader that an operator wrote into cluster-config.json, then those
-  /// that the DNS names where the profile says so, then the profile's.
-  private func leaders(discovered: [String]) throws(ConfigurationFault) -> [String] {
-    let configured = try facts?.leader(of: service, in: plan)
-    let isChanged =
-      (service.join?.leader).map { built in
-        configured.map { !ClusterConfiguration.isSame($0, built) } ?? false
-      }
-      ?? false
-    if let built = service.join?.leader, let configured, isChanged, run.options.leaderRecords == nil {
+  /// Returns the URLs to send the join request to, in order of preference. Throws if there is none.
+  ///
+  /// A leader that an operator wrote into cluster-config.json comes first, unless the command line names SRV records.
+  /// The leaders discovered in the DNS follow. Without either, the configured leader or the profile's is used.
+  private func selectLeaders(discovered: [String]) throws(ConfigurationFault) -> [String] {
+    let configured = try configuration?.leader(of: service, in: plan)
+    var leaders = discovered
+    if let planned = service.join?.leader, let configured,
+      !ClusterConfiguration.isSameURL(configured, as: planned), run.options.leaderRecords == nil
+    {
       console.log(
-        .warning, "asking \(configured), the leader in cluster-config.json; first-boot.json has \(built)")
+        .warning, "asking \(configured), the leader in cluster-config.json; first-boot.json has \(planned)")
+      leaders = [configured] + discovered
     }
-    let preferred: [String] =
-      isChanged && run.options.leaderRecords == nil ? [configured].compactMap { $0 } : []
-    if let leaderRecords, discovered.isEmpty {
-      console.log(.warning, "no SRV records for \(leaderRecords); asking the configured leader instead")
+    if let leaderRecordName, discovered.isEmpty {
+      console.log(.warning, "no SRV records for \(leaderRecordName); asking the configured leader instead")
     }
-    let leaders = preferred + discovered
     if !leaders.isEmpty { return leaders }
     guard let leader = configured ?? service.join?.leader else {
       throw ConfigurationFault("no leader configured for \(service.name)")
@@ -146,110 +165,73 @@ struct FirstBootStep {
     return [leader]
   }
 
-  private var leaderRecords: String? { run.options.leaderRecords ?? service.join?.leaderRecords }
-
-  private func leadersInDNS() -> [String] {
-    guard let leaderRecords else { return [] }
+  /// Looks up the leaders' URLs in the DNS. Returns none if no SRV records are configured or found.
+  private func discoverLeaders() -> [String] {
+    guard let leaderRecordName else { return [] }
     let scheme = (service.join?.leader).flatMap { WebAddress($0)?.scheme } ?? "https"
-    return NameResolver(tree: run.tree).leaders(leaderRecords, scheme: scheme)
+    return NameResolver(tree: run.tree).lookUpServiceURLs(named: leaderRecordName, scheme: scheme)
   }
 
-  // MARK: First accounts
+  // MARK: Initial setup
 
-  /// Asks the service on this node to make its first accounts and tokens, once.
-  func setup() throws(ConfigurationFault) -> StepOutcome {
+  /// Asks the service on this node to create its first accounts and tokens, unless a marker shows that it has.
+  func performInitialSetup() throws(ConfigurationFault) -> StepOutcome {
     guard let setup = service.setup else { throw ConfigurationFault("\(service.name) has no initial setup") }
-    do throws(InstallerError) {
-      if try markers.isThere("\(service.name)-initialized") {
-        console.log(.info, "Initial setup was done before")
-        return .done
-      }
-    } catch {
-      throw ConfigurationFault(error.message)
+    if try hasMarker("initialized") {
+      console.log(.info, "Initial setup was done before")
+      return .succeeded
     }
-    guard waitFor(service.ready ?? service.live, setup.request.patience) else { return .gaveUp }
-    switch send(setup.request, what: "Setup request", to: { _ in own(setup) }) {
-    case .accepted(let answer): return mark("initialized", "Initial setup complete", answer: answer)
-    case .already(let status): return mark("initialized", "Initial setup was done before (HTTP \(status))")
-    case .refused:
+    guard wait(for: readinessProbe, timeoutMilliseconds: setup.request.patience) else { return .failed }
+    let requestOutcome = sender.send(setup.request, named: "Setup request") { _ in localServerURL(for: setup)
+    }
+    switch requestOutcome {
+    case .accepted(let body):
+      return recordCompletion(marker: "initialized", logging: "Initial setup complete", setupResponse: body)
+    case .alreadyDone(let status):
+      return recordCompletion(
+        marker: "initialized", logging: "Initial setup was done before (HTTP \(status))")
+    case .attemptsExhausted:
       console.log(.error, "Initial setup failed after \(setup.request.retry.attempts) attempts")
-      return .gaveUp
+      return .failed
     }
   }
 
-  /// The service on this node, under the name that its certificate has.
-  private func own(_ setup: FirstBootPlan.Setup) -> String {
+  /// Returns the base URL of the service on this node, if possible with the host name that its certificate has.
+  private func localServerURL(for setup: FirstBootPlan.Setup) -> String {
     if let server = setup.server { return server }
     if case .http(let url, _, _)? = service.ready?.kind, let address = WebAddress(url) {
       return "\(address.scheme)://\(address.bracketedHost):\(setup.port)"
     }
-    return "\(facts?.certificates == nil ? "http" : "https")://127.0.0.1:\(setup.port)"
+    return "\(configuration?.certificates == nil ? "http" : "https")://127.0.0.1:\(setup.port)"
   }
 
-  // MARK: Requests
+  // MARK: Markers
 
-  private enum Sent {
-    /// With the body of the answer.
-    case accepted([UInt8])
-    case already(Int)
-    case refused
-  }
-
-  /// Posts until somebody says yes, or it was so before, or the tries are used up. A request whose answer got lost is
-  /// made again: who was taken in by it is told that they are a member.
-  private func send(_ request: FirstBootPlan.Request, what: String, to serverOfAttempt: (Int) -> String)
-    -> Sent
-  {
-    var delay = request.retry.first
-    for attempt in 1...request.retry.attempts {
-      let server = serverOfAttempt(attempt)
-      let url = (server.utf8.last == 47 ? String(server.dropLast()) : server) + request.path
-      var reason = ""
-      var words: String?
-      let message = WebRequest(
-        url: url, method: request.method ?? "POST", headers: request.headers, body: request.body.compact)
-      switch answer(to: message) {
-      case .status(let status, let body, _):
-        if request.accepted.contains(status) { return .accepted(body) }
-        if request.already.contains(status) { return .already(status) }
-        reason = "HTTP \(status)"
-        words = WebClient.printableExcerpt(of: body)
-      case .failure(let failure): reason = failure.summary
-      }
-      console.log(
-        .error, "\(what) failed: \(reason)",
-        fields: [
-          .init("attempt", .integer(attempt)), .init("attempts", .integer(request.retry.attempts)),
-          .init("url", .string(url)),
-        ] + (words.map { [JSONValue.Member("response", .string($0))] } ?? []))
-      if attempt < request.retry.attempts {
-        calls.pause(milliseconds: run.jittered(delay))
-        delay = min(request.retry.longest, delay * 2)
-      }
-    }
-    return .refused
-  }
-
-  /// A server that one client does not trust has not been told anything: the next one asks.
-  private func answer(to request: WebRequest) -> WebClient.Response {
-    var answer = WebClient.Response.failure(.untrusted)
-    for client in clients {
-      answer = client.send(request, timeoutSeconds: 10)
-      guard answer == .failure(.untrusted) else { break }
-    }
-    return answer
-  }
-
-  /// - Parameter answer: Of a setup. The service sends its first tokens only once, so they are kept, for root alone.
-  private func mark(_ marker: String, _ message: String?, answer: [UInt8] = []) -> StepOutcome {
+  /// Returns whether the file `.SERVICE-MARKER` exists in the state directory.
+  private func hasMarker(_ marker: String) throws(ConfigurationFault) -> Bool {
     do throws(InstallerError) {
-      if !answer.isEmpty { try markers.keep(answer, as: "\(service.name)-admin.json", mode: 0o600) }
-      try markers.write("\(service.name)-\(marker)")
+      return try markers.contains("\(service.name)-\(marker)")
+    } catch {
+      throw ConfigurationFault(error.message)
+    }
+  }
+
+  /// Writes a marker of the service and logs the message. If a write fails, it logs the error and returns `.failed`.
+  ///
+  /// A non-empty `setupResponse` is saved first, readable only by root, because a service sends its first tokens only once.
+  private func recordCompletion(
+    marker: String, logging message: String?, setupResponse: [UInt8] = []
+  ) -> StepOutcome {
+    do throws(InstallerError) {
+      if !setupResponse.isEmpty {
+        try markers.writeFile(named: "\(service.name)-admin.json", content: setupResponse, mode: 0o600)
+      }
+      try markers.create("\(service.name)-\(marker)")
     } catch {
       console.log(.error, error.message)
-      return .gaveUp
+      return .failed
     }
     if let message { console.log(.info, message) }
-    return .done
+    return .succeeded
   }
 }

@@ -2,110 +2,123 @@ internal import Bundles
 internal import Encodings
 internal import InstallerCalls
 
-/// What must hold before anybody is asked anything.
+/// The checks that must pass before a node asks to join a cluster.
 struct Preflight {
-  let run: FirstBootRun
-  let plan: FirstBootPlan
-  let facts: ClusterConfiguration?
+  private static let minimumFreeDiskBytes: Int = 1 << 20
+  private static let minimumFreeInodes: Int = 16
+  private static let minimumFreeMemoryBytes: Int = 16 << 20
+  private static let memoryNodeLimit: Int = 64
+  private static let fileSizeLimit: Int = 1 << 16
 
-  /// Bytes that the disk and the memory must have left.
-  private static let (leastDisk, leastMemory) = (1 << 20, 16 << 20)
+  let tree: NodeTree
+  /// The directory that the markers are written to.
+  let stateDirectory: String
+  /// The TLS files that cluster-config.json names.
+  let certificates: FirstBootPlan.Certificates?
 
-  /// What does not.
-  func problems(leaders: [String]) -> [String] {
-    network(leaders) + certificates() + machine()
+  /// Checks the leaders' host names, the TLS files, the memory and the disk, and returns a message for each problem.
+  func findProblems(leaders: [String]) -> [String] {
+    findResolutionProblems(leaders: leaders) + findCertificateProblems() + findMemoryProblems()
+      + findDiskProblems()
   }
 
-  private func network(_ leaders: [String]) -> [String] {
-    let names = NameResolver(tree: run.tree)
+  /// Returns a message unless the host of at least one leader URL resolves.
+  private func findResolutionProblems(leaders: [String]) -> [String] {
+    let resolver = NameResolver(tree: tree)
     let hosts = leaders.compactMap { WebAddress($0)?.host }
-    if hosts.contains(where: { !names.resolve($0).isEmpty }) { return [] }
+    if hosts.contains(where: { !resolver.resolve($0).isEmpty }) { return [] }
     return ["\(hosts.joined(separator: ", ")) cannot be resolved"]
   }
 
-  private func certificates() -> [String] {
-    guard let tls = facts?.certificates else { return [] }
+  /// Returns messages for missing TLS files, a key that others can access, and certificates that are not valid now.
+  private func findCertificateProblems() -> [String] {
+    guard let certificates else { return [] }
     var problems: [String] = []
-    for path in [tls.authority, tls.certificate, tls.key] {
-      guard let (bytes, mode) = file(path) else {
+    for path in [certificates.authority, certificates.certificate, certificates.key] {
+      guard let file = readFile(atAbsolutePath: path) else {
         problems.append("\(path) is missing")
         continue
       }
-      if path == tls.key {
-        if mode & 0o077 != 0 { problems.append("\(path) is readable by other users") }
+      if path == certificates.key {
+        if file.mode & 0o077 != 0 { problems.append("\(path) is readable by other users") }
         continue
       }
-      guard let window = PEM.firstCertificate(in: bytes).flatMap({ CertificateValidity(der: $0) }) else {
+      guard let der = PEM.firstCertificate(in: file.content), let validity = CertificateValidity(der: der)
+      else {
         problems.append("\(path) is not a certificate")
         continue
       }
-      let now = run.calls.seconds()
-      if now < window.notBefore {
-        problems.append("\(path) is not valid before \(Timestamp(secondsSince1970: window.notBefore).text)")
+      let now = tree.calls.seconds()
+      if now < validity.notBefore {
+        problems.append("\(path) is not valid before \(Timestamp(secondsSince1970: validity.notBefore).text)")
       }
-      if now > window.notAfter {
-        problems.append("\(path) expired \(Timestamp(secondsSince1970: window.notAfter).text)")
+      if now > validity.notAfter {
+        problems.append("\(path) expired \(Timestamp(secondsSince1970: validity.notAfter).text)")
       }
     }
     return problems
   }
 
-  private func machine() -> [String] {
-    var problems: [String] = []
-    if let left = memory(), left < Self.leastMemory {
-      problems.append("only \(left) bytes of memory are free")
-    }
+  /// Returns a message if the available memory is known to be too little.
+  private func findMemoryProblems() -> [String] {
+    guard let available = readAvailableMemory(), available < Self.minimumFreeMemoryBytes else { return [] }
+    return ["only \(available) bytes of memory are free"]
+  }
+
+  /// Returns messages if the state directory's file system is read-only, almost full, or cannot be measured.
+  private func findDiskProblems() -> [String] {
     do throws(InstallerError) {
-      let folder = try run.tree.status(plan.state) == nil ? "var" : plan.state
-      let space = try run.tree.inFolder(folder) { folder throws(InstallerError) in
-        switch run.calls.space(folder) {
+      let directory = try tree.status(stateDirectory) == nil ? "var" : stateDirectory
+      let space = try tree.inFolder(directory) { descriptor throws(InstallerError) in
+        switch tree.calls.space(descriptor) {
         case .success(let space): return space
-        case .failure(let reason): throw InstallerError(failedTo: "measure", path: plan.state, errno: reason)
+        case .failure(let errno):
+          throw InstallerError(failedTo: "measure", path: stateDirectory, errno: errno)
         }
       }
-      if space.isReadOnly { problems.append("/\(plan.state) is read-only") }
-      if space.bytes < Self.leastDisk || space.inodes < 16 {
-        problems.append("/\(plan.state) has only \(space.bytes) bytes and \(space.inodes) inodes free")
+      var problems: [String] = []
+      if space.isReadOnly { problems.append("/\(stateDirectory) is read-only") }
+      if space.bytes < Self.minimumFreeDiskBytes || space.inodes < Self.minimumFreeInodes {
+        problems.append("/\(stateDirectory) has only \(space.bytes) bytes and \(space.inodes) inodes free")
       }
+      return problems
     } catch {
-      problems.append(error.message)
+      return [error.message]
     }
-    return problems
   }
 
-  private func file(_ path: String) -> ([UInt8], UInt32)? {
+  /// Reads a file, following links. Returns `nil` if it is missing or unreadable.
+  private func readFile(atAbsolutePath path: String) -> (content: [UInt8], mode: UInt32)? {
     do throws(InstallerError) {
-      guard let place = try run.tree.resolved(String(path.dropFirst())),
-        let status = try run.tree.status(place),
-        let bytes = try run.tree.read(place, limit: 1 << 16)
+      guard let resolvedPath = try tree.resolved(String(path.dropFirst())),
+        let status = try tree.status(resolvedPath),
+        let content = try tree.read(resolvedPath, limit: Self.fileSizeLimit)
       else { return nil }
-      return (bytes, status.mode)
+      return (content, status.mode)
     } catch {
       return nil
     }
   }
 
-  /// What is free, and what the kernel would give back of its cache: as sysfs has it for each memory node, since the
-  /// unit's sandbox hides /proc/meminfo.
-  private func memory() -> Int? {
-    var left: Int?
+  /// Returns the bytes of free memory plus the page cache, which the kernel can reclaim, or `nil` if they are unknown.
+  ///
+  /// It adds up the memory nodes in sysfs, because the unit's sandbox hides /proc/meminfo.
+  private func readAvailableMemory() -> Int? {
+    var total: Int?
     do throws(InstallerError) {
-      for number in 0..<64 {
-        guard let text = try run.tree.read("sys/devices/system/node/node\(number)/meminfo", limit: 1 << 16)
-        else {
-          break
-        }
-        for line in text.split(separator: 10) {
-          // `Node 0 MemFree: 18743492 kB`
-          let words = line.split(separator: 32).map { String(decoding: $0, as: UTF8.self) }
-          guard words.count > 3, ["MemFree:", "FilePages:"].contains(words[2]), let size = Int(words[3])
-          else {
-            continue
-          }
-          left = (left ?? 0) + size * 1024
+      for node in 0..<Self.memoryNodeLimit {
+        let path = "sys/devices/system/node/node\(node)/meminfo"
+        guard let content = try tree.read(path, limit: Self.fileSizeLimit) else { break }
+        for line in content.split(separator: ASCII.newline) {
+          // A line looks like `Node 0 MemFree: 18743492 kB`.
+          let fields = line.split(separator: ASCII.space).map { String(decoding: $0, as: UTF8.self) }
+          guard fields.count > 3, ["MemFree:", "FilePages:"].contains(fields[2]),
+            let kibibytes = Int(fields[3])
+          else { continue }
+          total = (total ?? 0) + kibibytes * 1024
         }
       }
-      return left
+      return total
     } catch {
       return nil
     }

@@ -1,97 +1,118 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// The voters of this node's clusters: those that cluster-config.json names, and of the others those that the active
-/// release does.
+/// The voters of this node's clusters. A voter is present if one of its endpoints accepts a connection.
 struct Voters {
-  /// A cluster by its service or group, and where each of its voters may take connections. One that does is up.
   struct Cluster {
+    /// The name of the cluster's service or group.
     var name: String
+    /// The `HOST:PORT` endpoints of each voter.
     var voters: [[String]]
   }
 
-  /// What was found of a cluster.
+  /// The result of contacting the voters of one cluster.
   struct Attendance {
     var name: String
-    var voters: Int
-    var absent: [String]
+    var voterCount: Int
+    /// The first endpoint of each voter that accepts no connection.
+    var absentVoters: [String]
 
-    var present: Int { voters - absent.count }
-    var needed: Int { voters / 2 + 1 }
-    var hasMajority: Bool { present >= needed }
+    var presentCount: Int { voterCount - absentVoters.count }
+    var majorityCount: Int { voterCount / 2 + 1 }
+    /// The number of present voters beyond a majority, which is negative without one.
+    var margin: Int { presentCount - majorityCount }
+    var hasMajority: Bool { margin >= 0 }
   }
+
+  private static let connectTimeoutMilliseconds: Int = 1000
 
   private let clusters: [Cluster]
-  private let names: NameResolver
+  private let tree: NodeTree
 
-  init(tree: NodeTree, plan: FirstBootPlan, facts: ClusterConfiguration?) {
-    names = NameResolver(tree: tree)
-    var clusters = facts?.clusters(in: plan) ?? []
-    let known = Set(clusters.map { $0.name })
-    // cluster-config.json has services; the plan of the build has groups, and a release without such a plan.
-    let built = plan.groups.isEmpty ? Self.installed(tree) : plan.groups
-    clusters += built.filter { !known.contains($0.service) && !known.contains($0.name) }.map {
-      Cluster(name: $0.name, voters: $0.voters)
+  /// Collects the clusters of cluster-config.json, and adds the plan's groups that the file does not cover.
+  ///
+  /// If the plan has no groups, those of the active release are used.
+  init(tree: NodeTree, plan: FirstBootPlan, configuration: ClusterConfiguration?) {
+    self.tree = tree
+    let configuredClusters = configuration?.clusters(in: plan) ?? []
+    let configuredNames = Set(configuredClusters.map { $0.name })
+    let groups = plan.groups.isEmpty ? Self.loadActiveReleaseGroups(in: tree) : plan.groups
+    // cluster-config.json names a cluster after its service, whereas a group has a name of its own.
+    let otherGroups = groups.filter { group in
+      !configuredNames.contains(group.service) && !configuredNames.contains(group.name)
     }
-    self.clusters = clusters
+    clusters = configuredClusters + otherGroups.map { Cluster(name: $0.name, voters: $0.voters) }
   }
 
-  /// Asks all voters. Of two lists for the same cluster the one that is further from a majority counts.
-  func attendance() -> [Attendance] {
-    var found: [String: Attendance] = [:]
+  /// Contacts all voters and returns the attendance of each cluster, sorted by name.
+  ///
+  /// If a cluster has several lists of voters, the one with the smallest margin counts.
+  func checkAttendance() -> [Attendance] {
+    var attendanceByName: [String: Attendance] = [:]
     for cluster in clusters {
-      let asked = Attendance(name: cluster.name, voters: cluster.voters.count, absent: absent(cluster))
-      if let other = found[cluster.name], other.present - other.needed <= asked.present - asked.needed {
-        continue
-      }
-      found[cluster.name] = asked
+      let attendance = Attendance(
+        name: cluster.name, voterCount: cluster.voters.count, absentVoters: findAbsentVoters(in: cluster))
+      if let other = attendanceByName[cluster.name], other.margin <= attendance.margin { continue }
+      attendanceByName[cluster.name] = attendance
     }
-    return found.values.sorted { $0.name < $1.name }
+    return attendanceByName.values.sorted { $0.name < $1.name }
   }
 
-  /// The voters of a cluster that take no connection.
-  func absent(_ name: String) -> [String] {
-    Set(clusters.filter { $0.name == name }.flatMap { absent($0) }).sorted()
+  /// Contacts the voters in all lists of a cluster, and returns the sorted endpoints of the unreachable ones.
+  func findAbsentVoters(inClusterNamed name: String) -> [String] {
+    Set(clusters.filter { $0.name == name }.flatMap { findAbsentVoters(in: $0) }).sorted()
   }
 
-  private func absent(_ cluster: Cluster) -> [String] {
-    cluster.voters.filter { !$0.contains { takesConnections($0) } }.compactMap { $0.first }
+  /// Returns the first endpoint of each voter that accepts no connection on any of its endpoints.
+  private func findAbsentVoters(in cluster: Cluster) -> [String] {
+    let absentVoters = cluster.voters.filter { endpoints in !endpoints.contains { canConnect(to: $0) } }
+    return absentVoters.compactMap { $0.first }
   }
 
-  private func takesConnections(_ endpoint: String) -> Bool {
+  /// Returns whether any address of a `HOST:PORT` endpoint accepts a TCP connection.
+  private func canConnect(to endpoint: String) -> Bool {
     guard let (host, port) = WebAddress.parseEndpoint(endpoint) else { return false }
-    return names.resolve(host).contains {
-      names.tree.calls.connect($0, port: port, milliseconds: 1000) == 0
+    return NameResolver(tree: tree).resolve(host).contains { address in
+      tree.calls.connect(address, port: port, milliseconds: Self.connectTimeoutMilliseconds) == 0
     }
   }
 
-  /// The groups of the active release whose voters it names, this node among them.
-  private static func installed(_ tree: NodeTree) -> [FirstBootPlan.Group] {
+  /// Returns the active release's groups whose voters are all known, or none if the release cannot be read.
+  private static func loadActiveReleaseGroups(in tree: NodeTree) -> [FirstBootPlan.Group] {
     do throws(InstallerError) {
-      guard let manifest = try InstalledRelease.load(at: NodePaths.current, in: tree)?.manifest else {
-        return []
-      }
-      return manifest.quorums.compactMap { group in
-        let ports = manifest.ports.filter { $0.unit == group.unit && $0.transport == "tcp" }
-        var voters: [String: [String]] = [:]
-        for peer in manifest.peers where ports.contains(where: { $0.number == peer.port }) {
-          voters[peer.node, default: []].append(endpoint(peer.host, peer.port))
-        }
-        if group.votes {
-          voters[manifest.target.node] = ports.map { endpoint($0.address ?? "127.0.0.1", $0.number) }
-        }
-        // Of a group without a port for its peers nothing can be asked.
-        guard voters.count == group.size else { return nil }
-        let unit = group.unit.hasSuffix(".service") ? String(group.unit.dropLast(8)) : group.unit
-        return FirstBootPlan.Group(
-          name: group.group, service: unit, voters: voters.sorted { $0.key < $1.key }.map { $0.value })
-      }
+      guard let release = try InstalledRelease.load(at: NodePaths.current, in: tree) else { return [] }
+      return release.manifest.quorums.compactMap { makeGroup(for: $0, in: release) }
     } catch {
       return []
     }
   }
 
-  private static func endpoint(_ host: String, _ port: Int) -> String {
-    host.utf8.contains(58) ? "[\(host)]:\(port)" : "\(host):\(port)"
+  /// Returns a quorum's group with the endpoints of its voters, including this node if it votes.
+  ///
+  /// Returns `nil` if the release does not name every voter, as happens when the group has no port for its peers.
+  private static func makeGroup(
+    for quorum: BundleManifest.Quorum, in release: InstalledRelease
+  ) -> FirstBootPlan.Group? {
+    let ports = release.manifest.ports.filter { $0.unit == quorum.unit && $0.transport == "tcp" }
+    var endpointsByNode: [String: [String]] = [:]
+    for peer in release.manifest.peers where ports.contains(where: { $0.number == peer.port }) {
+      endpointsByNode[peer.node, default: []].append(endpoint(host: peer.host, port: peer.port))
+    }
+    if quorum.votes {
+      endpointsByNode[release.manifest.target.node] = ports.map { port in
+        endpoint(host: port.address ?? "127.0.0.1", port: port.number)
+      }
+    }
+    guard endpointsByNode.count == quorum.size else { return nil }
+    let suffix = ".service"
+    let service =
+      quorum.unit.hasSuffix(suffix) ? String(quorum.unit.dropLast(suffix.utf8.count)) : quorum.unit
+    let voters = endpointsByNode.sorted { $0.key < $1.key }.map { $0.value }
+    return FirstBootPlan.Group(name: quorum.group, service: service, voters: voters)
+  }
+
+  /// Returns `HOST:PORT`, with an IPv6 address in brackets.
+  private static func endpoint(host: String, port: Int) -> String {
+    host.utf8.contains(ASCII.colon) ? "[\(host)]:\(port)" : "\(host):\(port)"
   }
 }

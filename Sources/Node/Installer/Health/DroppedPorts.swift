@@ -1,61 +1,63 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Ports that the firewall of one release closes, and that the next one does not name. Everyone reaches what still listens there.
+/// The ports that the firewall of one release closes and that the next release does not declare.
+///
+/// A service that kept listening on one of them would be reachable by everyone.
 struct DroppedPorts {
   private let tree: NodeTree
   private let ports: [BundleManifest.Port]
-  /// Those of the next release.
+  /// The names of the new release's units, including those of its packages.
   private let units: [String]
 
-  /// `nil` if there are none, if the operator has given up the firewall, or for a downgrade, which is a way back.
+  /// Finds the ports that are dropped between two releases.
+  ///
+  /// Returns `nil` if there are none, if either release has no firewall, or for a downgrade, which serves as a rollback.
   init?(from old: InstalledRelease?, to new: InstalledRelease, in tree: NodeTree) {
     guard let old, new.manifest.sequence >= old.manifest.sequence,
-      [old, new].allSatisfy({ $0.units.contains { $0.role == .firewall } })
+      [old, new].allSatisfy({ release in release.units.contains { $0.role == .firewall } })
     else { return nil }
-    // Rules that cannot be read may have closed any of its ports.
-    let closed: [BundleManifest.Port] =
-      old.readFile(at: BundleManifest.Unit.firewallRules, in: tree).map {
-        ClosedPorts.all(of: old.manifest, rules: $0)
-      } ?? old.manifest.ports
-    ports = closed.filter { port in
+    let rules = old.readFile(at: BundleManifest.Unit.firewallRules, in: tree)
+    // Rules that cannot be read may have closed any of the old release's ports.
+    let closedPorts = rules.map { ClosedPorts.all(of: old.manifest, rules: $0) } ?? old.manifest.ports
+    ports = closedPorts.filter { port in
       !new.manifest.ports.contains { $0.number == port.number && $0.transport == port.transport }
     }
-    (self.tree, units) = (tree, new.units.names + new.packageUnits)
+    self.tree = tree
+    units = new.units.names + new.packageUnits
     if ports.isEmpty { return nil }
   }
 
-  /// Fails if a unit of the release listens on one of them, other than on a loopback address.
+  /// Throws if a unit of the new release listens on a dropped port, other than on a loopback address.
   ///
-  /// - Parameter changing: Units that still run as the former release had them.
-  /// - Returns: Those of these that listen.
+  /// - Parameter exemptUnits: The units that may listen, because they still run as the previous release configured them.
+  /// - Returns: The exempt units that do listen.
   @discardableResult
-  func requireNoListeners(except changing: [String] = []) throws(InstallerError) -> [String] {
+  func requireNoListeners(except exemptUnits: [String] = []) throws(InstallerError) -> [String] {
     let sockets = try ListeningSockets.find(in: tree) { transport, number in
       ports.contains { $0.number == number && $0.transport == transport }
     }
-    var listening: [String] = []
+    var listeners: [String] = []
     for socket in sockets where !socket.isLoopback {
       guard let unit = try socket.findOwningUnit(among: units, in: tree) else { continue }
-      guard changing.contains(unit) else { throw Self.failure(of: unit, at: socket) }
-      listening.append(unit)
+      guard exemptUnits.contains(unit) else { throw Self.stillListeningError(unit: unit, socket: socket) }
+      listeners.append(unit)
     }
-    return listening
+    return listeners
   }
 
-  /// Keeps them closed until the firewall is loaded again: the services have yet to show where they listen.
+  /// Adds firewall rules that keep the ports closed until the next reload, as it is not yet known where the services listen.
   func close() throws(InstallerError) {
-    let rules: [String] = ports.map {
-      "add rule inet imagegen input " + ClosedPorts.rule($0.transport, [$0.number])
+    let rules = ports.map { port in
+      "add rule inet imagegen input " + ClosedPorts.rule(port.transport, [port.number])
     }
-    let words: [String] = [BundleManifest.Unit.firewallProgram, rules.joined(separator: "; ")]
-    let status: Int32 = tree.calls.run(words, input: [], outputLimit: 0, milliseconds: 30_000).status
-    if status != 0 {
-      throw InstallerError(.rolledBack, "nft exited with status \(status)")
-    }
+    let arguments = [BundleManifest.Unit.firewallProgram, rules.joined(separator: "; ")]
+    let status = tree.calls.run(arguments, input: [], outputLimit: 0, milliseconds: 30_000).status
+    guard status == 0 else { throw InstallerError(.rolledBack, "nft exited with status \(status)") }
   }
 
-  private static func failure(of unit: String, at socket: ListeningSockets.Socket) -> InstallerError {
+  /// Returns the activation error for a unit that listens on a dropped port.
+  private static func stillListeningError(unit: String, socket: ListeningSockets.Socket) -> InstallerError {
     let cause = InstallerError(
       rule: .droppedPort,
       "\(unit) still listens on \(socket.transport) port \(socket.port), which this release would open to everyone",

@@ -1,111 +1,143 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Who listens on this machine. The kernel's tables say it (proc(5), net); trying to bind would disturb.
+/// Finds this machine's listening sockets in the kernel's tables (proc(5), net), as trying to bind would disturb services.
 enum ListeningSockets {
   struct Socket {
     let transport: String
     let port: Int
-    /// Whether only this machine reaches its address.
+    /// Whether only this machine can reach the socket's address.
     let isLoopback: Bool
-    /// Whether it listens on all addresses.
+    /// Whether the socket listens on all addresses.
     let isWildcard: Bool
-    /// As the links in /proc/PID/fd name it.
-    fileprivate let name: String
-    /// The units whose processes have it open.
+    /// The target of the socket's links in /proc/PID/fd, which is `socket:[INODE]`.
+    fileprivate let linkTarget: String
+    /// The units whose processes have the socket open.
     fileprivate(set) var holders: [String] = []
 
+    /// The innermost unit of the last process that was found to have the socket open.
     var owner: String? { holders.last }
 
-    /// The one of these units that it belongs to.
+    /// Returns the first of the units that holds the socket, directly or through an instance or a socket unit.
     func findOwningUnit(among units: [String], in tree: NodeTree) throws(InstallerError) -> String? {
-      var holders: [String] = self.holders
-      // systemd itself holds the socket of a socket unit. A row has the address, that unit, and those that it starts.
-      if holders.contains("init.scope") {
-        let run: NodeRun = tree.calls.run(
-          ["systemctl", "list-sockets", "--no-legend", "--full"], input: [], outputLimit: 1 << 20,
-          milliseconds: 30_000)
-        guard run.status == 0 else {
-          throw InstallerError(
-            .rolledBack, "systemctl list-sockets exited with status \(run.status)")
-        }
-        for row in run.output.split(separator: 10) {
-          let words: [String] = row.split { $0 == 32 || $0 == 44 }.map { String(decoding: $0, as: UTF8.self) }
-          if words.first?.hasSuffix(":\(port)") == true { holders += words }
-        }
-      }
+      var holders = self.holders
+      // systemd itself holds the socket of a socket unit.
+      if holders.contains("init.scope") { holders += try querySocketUnits(in: tree) }
       // A package's unit may only stand for its instances and its socket, as postgresql.service and ssh.service do.
-      let parents: [String] = holders.map { name in
-        String(name.hasSuffix(".socket") ? name.dropLast(7) : name.prefix { $0 != "@" }) + ".service"
+      let parentServices = holders.map { Self.parentService(of: $0) }
+      return units.first(where: holders.contains) ?? units.first(where: parentServices.contains)
+    }
+
+    /// Returns the fields that `systemctl list-sockets` prints for this port: addresses, socket units and the units they start.
+    private func querySocketUnits(in tree: NodeTree) throws(InstallerError) -> [String] {
+      let result = tree.calls.run(
+        ["systemctl", "list-sockets", "--no-legend", "--full"], input: [], outputLimit: 1 << 20,
+        milliseconds: 30_000)
+      guard result.status == 0 else {
+        throw InstallerError(.rolledBack, "systemctl list-sockets exited with status \(result.status)")
       }
-      return units.first(where: holders.contains) ?? units.first(where: parents.contains)
+      var matchingFields: [String] = []
+      for row in result.output.split(separator: ASCII.newline) {
+        let fields = row.split { $0 == ASCII.space || $0 == UInt8(ascii: ",") }
+          .map { String(decoding: $0, as: UTF8.self) }
+        if fields.first?.hasSuffix(":\(port)") == true { matchingFields += fields }
+      }
+      return matchingFields
+    }
+
+    /// Returns `NAME.service` for `NAME.socket` and for `NAME@INSTANCE.service`.
+    private static func parentService(of unit: String) -> String {
+      let suffix = ".socket"
+      let name = unit.hasSuffix(suffix) ? unit.dropLast(suffix.utf8.count) : unit.prefix { $0 != "@" }
+      return String(name) + ".service"
     }
   }
 
-  /// - Parameter isWanted: Takes a transport and a port. Finding a socket's owner reads every process.
+  /// The columns of the socket tables in /proc/PID/net.
+  private enum Column {
+    static let localAddress: Int = 1
+    static let state: Int = 3
+    static let inode: Int = 9
+  }
+
+  private static var tcpListeningState: String { "0A" }
+  private static var udpBoundState: String { "07" }
+
+  /// Returns the listening TCP and bound UDP sockets that match a predicate, with the units that hold them.
+  ///
+  /// If any socket matches, this reads the file descriptors of every process.
   static func find(
-    in tree: NodeTree, where isWanted: (String, Int) -> Bool
+    in tree: NodeTree, where isIncluded: (_ transport: String, _ port: Int) -> Bool
   ) throws(InstallerError) -> [Socket] {
-    guard let process = try tree.link("proc/self") else { return [] }
-    var found: [Socket] = []
+    guard let processID = try tree.link("proc/self") else { return [] }
+    var sockets: [Socket] = []
     for (table, transport) in [("tcp", "tcp"), ("tcp6", "tcp"), ("udp", "udp"), ("udp6", "udp")] {
-      let text: [UInt8] = try tree.read("proc/\(process)/net/\(table)", limit: 16 << 20) ?? []
-      for line in text.split(separator: 10).dropFirst() {
-        let words: [ArraySlice<UInt8>] = line.split(separator: 32)
-        // 0A is LISTEN; a datagram socket that is bound is 07.
-        guard words.count > 9, words[3].elementsEqual((transport == "tcp" ? "0A" : "07").utf8),
-          let colon = words[1].firstIndex(of: 58),
-          let port = Int(String(decoding: words[1][(colon + 1)...], as: UTF8.self), radix: 16),
-          isWanted(transport, port)
-        else { continue }
-        let inode: String = String(decoding: words[9], as: UTF8.self)
-        let address: String = String(decoding: words[1][..<colon], as: UTF8.self)
-        found.append(
-          Socket(
-            transport: transport, port: port, isLoopback: isLoopback(address),
-            isWildcard: address.utf8.allSatisfy { $0 == 48 }, name: "socket:[\(inode)]")
-        )
+      let content = try tree.read("proc/\(processID)/net/\(table)", limit: 16 << 20) ?? []
+      for row in content.split(separator: ASCII.newline).dropFirst() {
+        if let socket = parseSocket(from: row, transport: transport), isIncluded(transport, socket.port) {
+          sockets.append(socket)
+        }
       }
     }
-    guard !found.isEmpty else { return [] }
-    let owners: [String: [String]] = try owners(of: Set(found.map { $0.name }), tree)
-    for index in found.indices { found[index].holders = owners[found[index].name] ?? [] }
-    return found
+    guard !sockets.isEmpty else { return [] }
+    let holders = try findHolders(of: Set(sockets.map { $0.linkTarget }), in: tree)
+    for index in sockets.indices { sockets[index].holders = holders[sockets[index].linkTarget] ?? [] }
+    return sockets
   }
 
-  /// ::1, or 127.0.0.0/8 by itself or mapped to IPv6. The tables have each four bytes in reverse order.
-  private static func isLoopback(_ address: String) -> Bool {
-    address == "00000000000000000000000001000000"
-      || address.hasSuffix("7F") && (address.utf8.count == 8 || address.hasPrefix("0000000000000000FFFF0000"))
+  /// Parses a row of a socket table. Returns `nil` if the row is malformed or its socket does not listen.
+  private static func parseSocket(from row: ArraySlice<UInt8>, transport: String) -> Socket? {
+    let fields = row.split(separator: ASCII.space)
+    let expectedState = transport == "tcp" ? tcpListeningState : udpBoundState
+    guard fields.count > Column.inode, fields[Column.state].elementsEqual(expectedState.utf8) else {
+      return nil
+    }
+    let endpoint = fields[Column.localAddress]
+    guard let colon = endpoint.firstIndex(of: ASCII.colon),
+      let port = Int(String(decoding: endpoint[(colon + 1)...], as: UTF8.self), radix: 16)
+    else { return nil }
+    let inode = String(decoding: fields[Column.inode], as: UTF8.self)
+    let address = String(decoding: endpoint[..<colon], as: UTF8.self)
+    return Socket(
+      transport: transport, port: port, isLoopback: isLoopback(hexAddress: address),
+      isWildcard: address.utf8.allSatisfy { $0 == UInt8(ascii: "0") }, linkTarget: "socket:[\(inode)]")
   }
 
-  /// Which units' processes have these sockets open: the parts of their control groups that are units.
-  private static func owners(
-    of sockets: Set<String>, _ tree: NodeTree
+  /// Returns whether an address is ::1 or lies in 127.0.0.0/8, which may be mapped to IPv6.
+  ///
+  /// The tables show each group of four bytes in reverse order.
+  private static func isLoopback(hexAddress address: String) -> Bool {
+    if address == "00000000000000000000000001000000" { return true }
+    let isIPv4 = address.utf8.count == 8 || address.hasPrefix("0000000000000000FFFF0000")
+    return isIPv4 && address.hasSuffix("7F")
+  }
+
+  /// Returns the units whose processes have each socket open, keyed by the socket's link target.
+  private static func findHolders(
+    of linkTargets: Set<String>, in tree: NodeTree
   ) throws(InstallerError) -> [String: [String]] {
-    var owners: [String: [String]] = [:]
-    for process in try tree.list("proc") where process.utf8.allSatisfy({ (48...57).contains($0) }) {
-      // A process may be gone by now, or be none of ours to look at.
-      guard let names = ignoringIOErrors({ () throws(InstallerError) in try tree.list("proc/\(process)/fd") })
-      else {
-        continue
+    var holders: [String: [String]] = [:]
+    for processID in try tree.list("proc") where processID.utf8.allSatisfy({ ASCII.isDigit($0) }) {
+      // The process may have exited, or be inaccessible.
+      let descriptors = ignoringIOErrors { () throws(InstallerError) in
+        try tree.list("proc/\(processID)/fd")
       }
-      for name in names {
-        let link = ignoringIOErrors { () throws(InstallerError) in try tree.link("proc/\(process)/fd/\(name)")
+      for descriptor in descriptors ?? [] {
+        let link = ignoringIOErrors { () throws(InstallerError) in
+          try tree.link("proc/\(processID)/fd/\(descriptor)")
         }
-        guard let link, let socket = link, sockets.contains(socket) else { continue }
-        let group = ignoringIOErrors { () throws(InstallerError) in
-          try tree.read("proc/\(process)/cgroup", limit: 1 << 16)
-        }
-        let text = String(decoding: (group ?? []) ?? [], as: UTF8.self)
-        let parts = text.utf8.split { $0 == 47 || $0 == 10 }.map {
-          String(decoding: Array($0), as: UTF8.self)
-        }
-        owners[socket, default: []] += parts.filter {
-          $0.hasSuffix(".service") || $0.hasSuffix(".scope") || $0.hasSuffix(".socket")
-        }
+        guard let target = link ?? nil, linkTargets.contains(target) else { continue }
+        holders[target, default: []] += readUnits(ofProcess: processID, in: tree)
       }
     }
-    return owners
+    return holders
+  }
+
+  /// Returns the services, scopes and socket units in a process's control group paths, the outermost first.
+  private static func readUnits(ofProcess processID: String, in tree: NodeTree) -> [String] {
+    let content = tree.readIfPossible("proc/\(processID)/cgroup", limit: 1 << 16) ?? []
+    return content.split { $0 == ASCII.slash || $0 == ASCII.newline }
+      .map { String(decoding: $0, as: UTF8.self) }
+      .filter { $0.hasSuffix(".service") || $0.hasSuffix(".scope") || $0.hasSuffix(".socket") }
   }
 }

@@ -1,96 +1,127 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Asks probes.
+/// Runs TCP, DNS, command and HTTP health probes.
 struct Prober {
-  let calls: any InstallerCalls
-  /// For HTTPS, tried one after the other until one holds.
-  let clients: [WebClient]
-
   private static let redirectLimit: Int = 5
-  private static let adviceOnName: String =
+  private static let socketTimeoutMilliseconds: Int = 2000
+  private static let httpTimeoutSeconds: Int = 5
+  private static let hostHeaderAdvice: String =
     "; if the app allows only certain names, give the probe one with `headers: {Host: NAME}`"
 
-  /// Whether a probe holds, asked once; why not, otherwise.
-  func refusal(_ probe: BundleManifest.Probe) -> String? {
-    let host = Self.host(probe.address)
+  let calls: any InstallerCalls
+  /// The clients that an HTTPS probe tries in turn until it passes.
+  let clients: [WebClient]
+
+  /// Runs a probe once and returns the reason why it fails, or `nil` if it passes.
+  func failureReason(of probe: BundleManifest.Probe) -> String? {
+    let host = Self.connectionAddress(forBindAddress: probe.address)
     switch probe.kind {
     case .tcp(let port):
-      let result = calls.connect(host, port: port, milliseconds: 2000)
+      let result = calls.connect(host, port: port, milliseconds: Self.socketTimeoutMilliseconds)
       return result == 0 ? nil : "port \(port): \(NodeErrno(-result).text)"
-    case .dns(let port, let name, let answer):
-      let found = DNSQuery(name, .address).ask(calls, host, port: port, milliseconds: 2000)
-      guard let found else { return "port \(port) of \(name) does not answer" }
-      guard let answer else { return found.isEmpty ? "\(name) has no address" : nil }
-      return found.contains { $0.text == answer } ? nil : "\(name) is not \(answer)"
-    case .command(let words):
-      let status = calls.run(words, input: [], outputLimit: 0, milliseconds: 30_000).status
-      if status == -NodeErrno.timedOut.number { return "\(words[0]) did not end within 30 s" }
-      if status < 0 { return "cannot run \(words[0]): \(NodeErrno(-status).text)" }
-      return status == 0 ? nil : "\(words[0]) ended with \(status)"
-    case .http(let url, let fields, let body):
-      var request = WebRequest(url: url, headers: probe.headers)
-      let reason = refusal(&request, followsRedirects: probe.followsRedirects) { status, answer in
-        guard (probe.statuses.isEmpty ? [200] : probe.statuses).contains(status) else {
-          return "\(status)" + (status == 400 ? Self.adviceOnName : "")
-        }
-        return ByteMatcher.mismatch(in: answer, expectedFields: fields, expectedText: body).map {
-          "\(status), but \($0)"
-        }
-      }
-      // Without the query, which may have a token.
-      let paths = (request.url == url ? [url] : [url, request.url]).map { WebAddress($0)?.path ?? "?" }
-      return reason.map { "GET \(paths.joined(separator: " -> ")): \($0)" }
+    case .dns(let port, let name, let expectedAddress):
+      return probeDNS(server: host, port: port, name: name, expectedAddress: expectedAddress)
+    case .command(let arguments):
+      return probeCommand(arguments)
+    case .http(let url, let fields, let text):
+      return probeHTTP(probe, url: url, expectedFields: fields, expectedText: text)
     }
   }
 
-  /// Sends a request, and changes it to the last one that redirects have led to.
-  private func send(_ request: inout WebRequest, with client: WebClient, followsRedirects: Bool)
-    -> WebClient.Response
-  {
+  /// Queries a DNS server for a name. Returns a failure reason unless it has the expected address, or any if that is `nil`.
+  private func probeDNS(server: String, port: Int, name: String, expectedAddress: String?) -> String? {
+    let records = DNSQuery(name: name, type: .address)
+      .send(to: server, port: port, timeoutMilliseconds: Self.socketTimeoutMilliseconds, using: calls)
+    guard let records else { return "port \(port) of \(name) does not answer" }
+    guard let expectedAddress else { return records.isEmpty ? "\(name) has no address" : nil }
+    return records.contains { $0.host == expectedAddress } ? nil : "\(name) is not \(expectedAddress)"
+  }
+
+  /// Runs a command. Returns a failure reason unless it exits with status 0 within 30 seconds.
+  private func probeCommand(_ arguments: [String]) -> String? {
+    let status = calls.run(arguments, input: [], outputLimit: 0, milliseconds: 30_000).status
+    if status == -NodeErrno.timedOut.number { return "\(arguments[0]) did not end within 30 s" }
+    if status < 0 { return "cannot run \(arguments[0]): \(NodeErrno(-status).text)" }
+    return status == 0 ? nil : "\(arguments[0]) ended with \(status)"
+  }
+
+  /// Sends a GET request. Returns a failure reason unless the response has the expected status and body.
+  private func probeHTTP(
+    _ probe: BundleManifest.Probe, url: String, expectedFields: [(key: String, value: String)],
+    expectedText: String?
+  ) -> String? {
+    let expectedStatuses = probe.statuses.isEmpty ? [200] : probe.statuses
+    var request = WebRequest(url: url, headers: probe.headers)
+    let reason = sendWithEachClient(&request, followingRedirects: probe.followsRedirects) { status, body in
+      guard expectedStatuses.contains(status) else {
+        return "\(status)" + (status == 400 ? Self.hostHeaderAdvice : "")
+      }
+      let mismatch = ByteMatcher.mismatch(
+        in: body, expectedFields: expectedFields, expectedText: expectedText)
+      return mismatch.map { "\(status), but \($0)" }
+    }
+    guard let reason else { return nil }
+    // The message omits the query, which may contain a token.
+    let urls = request.url == url ? [url] : [url, request.url]
+    let paths = urls.map { WebAddress($0)?.path ?? "?" }
+    return "GET \(paths.joined(separator: " -> ")): \(reason)"
+  }
+
+  /// Tries the clients in turn. Returns `nil` once one gets a matching response, or else the most telling failure reason.
+  ///
+  /// It stops at an error that other certificates cannot fix. `request` ends as the last one that redirects led to.
+  private func sendWithEachClient(
+    _ request: inout WebRequest, followingRedirects: Bool,
+    findMismatch: (_ status: Int, _ body: [UInt8]) -> String?
+  ) -> String? {
+    let originalRequest = request
+    var firstMismatch: String?
+    var reportedError = WebError.untrusted
+    for client in WebClient.candidates(among: clients, for: originalRequest.url) {
+      request = originalRequest
+      switch send(&request, with: client, followingRedirects: followingRedirects) {
+      case .status(let status, let body, _):
+        guard let mismatch = findMismatch(status, body) else { return nil }
+        firstMismatch = firstMismatch ?? mismatch
+      case .failure(let error):
+        if error == .unreachable(.refused), isServedOnlyOnLoopback(request, client: client) {
+          return error.reason
+            + "; the app listens only on a loopback address, so let it listen on 0.0.0.0, or give the probe `host: localhost`"
+        }
+        guard error.mayBeCertificateError else { return firstMismatch ?? error.reason }
+        // A certificate error is less informative than the error of a client that got further.
+        if reportedError == .untrusted { reportedError = error }
+      }
+    }
+    return firstMismatch ?? reportedError.reason
+  }
+
+  /// Sends a request and returns the final response. `request` ends as the last one that redirects led to.
+  private func send(
+    _ request: inout WebRequest, with client: WebClient, followingRedirects: Bool
+  ) -> WebClient.Response {
     for _ in 0...Self.redirectLimit {
-      let answer = client.send(request, timeoutSeconds: 5)
-      guard followsRedirects, let next = request.redirected(by: answer) else { return answer }
-      request = next
+      let response = client.send(request, timeoutSeconds: Self.httpTimeoutSeconds)
+      guard followingRedirects, let nextRequest = request.redirected(by: response) else { return response }
+      request = nextRequest
     }
     let advice = "let the app trust X-Forwarded-Proto, or name a page that needs no cookie in `path`"
     return .failure(.other("more than \(Self.redirectLimit) redirects; \(advice)"))
   }
 
-  private func refusal(
-    _ request: inout WebRequest, followsRedirects: Bool, judging: (Int, [UInt8]) -> String?
-  ) -> String? {
-    var unfit: String?
-    var failure = WebError.untrusted
-    let first = request
-    for client in WebClient.distinct(clients, for: first.url) {
-      request = first
-      switch send(&request, with: client, followsRedirects: followsRedirects) {
-      case .status(let status, let answer, _):
-        guard let reason = judging(status, answer) else { return nil }
-        unfit = unfit ?? reason
-      case .failure(let found):
-        if found == .unreachable(.refused), isOnLoopbackOnly(request, client) {
-          return found.reason
-            + "; the app listens only on a loopback address, so let it listen on 0.0.0.0, or give the probe `host: localhost`"
-        }
-        guard found.mayBeCertificateError else { return unfit ?? found.reason }
-        // A client that a server does not trust says less than one that came further.
-        if failure == .untrusted { failure = found }
-      }
-    }
-    return unfit ?? failure.reason
+  /// Returns whether a request's port accepts connections on a loopback address while the request itself is refused.
+  ///
+  /// It sends the request again, because the service may have begun to listen in the meantime.
+  private func isServedOnlyOnLoopback(_ request: WebRequest, client: WebClient) -> Bool {
+    guard let port = WebAddress(request.url)?.effectivePort,
+      ["127.0.0.1", "::1"].contains(where: { calls.connect($0, port: port, milliseconds: 500) == 0 })
+    else { return false }
+    return client.send(request, timeoutSeconds: Self.httpTimeoutSeconds) == .failure(.unreachable(.refused))
   }
 
-  /// The request is repeated, as the program may have begun to listen in between.
-  private func isOnLoopbackOnly(_ request: WebRequest, _ client: WebClient) -> Bool {
-    guard let port = WebAddress(request.url)?.effectivePort else { return false }
-    return ["127.0.0.1", "::1"].contains { calls.connect($0, port: port, milliseconds: 500) == 0 }
-      && client.send(request, timeoutSeconds: 5) == .failure(.unreachable(.refused))
-  }
-
-  /// Where something answers that is bound to an address: a wildcard is this node's loopback interface as well.
-  private static func host(_ address: String?) -> String {
+  /// Returns the address at which to reach a local service: its bind address, or loopback for a wildcard or `nil`.
+  private static func connectionAddress(forBindAddress address: String?) -> String {
     switch address {
     case nil, "0.0.0.0": "127.0.0.1"
     case "::": "::1"

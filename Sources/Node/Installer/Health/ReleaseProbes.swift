@@ -1,59 +1,61 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Asks the services of a release, which the manifest describes.
+/// Runs probes with the addresses and certificates of a release.
 final class ReleaseProbes {
   private let manifest: BundleManifest
   private let prober: Prober
-  private var blanking: SecretRedactor
+  private var redactor: SecretRedactor
 
   init(tree: NodeTree, manifest: BundleManifest) {
     self.manifest = manifest
-    blanking = SecretRedactor(
+    redactor = SecretRedactor(
       tree: tree, secretPaths: manifest.secrets.filter { $0.isPrivate }.map { $0.path })
-    prober = Prober(calls: tree.calls, clients: Self.clients(tree.calls, manifest))
+    prober = Prober(calls: tree.calls, clients: Self.makeClients(for: manifest, calls: tree.calls))
   }
 
-  /// Why a probe does not hold; `nil` if it does.
+  /// Runs a probe once and returns the reason why it fails, with secrets redacted, or `nil` if it passes.
   func failureReason(of probe: BundleManifest.Probe) -> String? {
     var probe = probe
     if let port = probe.port {
-      probe.address =
-        manifest.ports.first { $0.number == port.number && $0.transport == port.transport }?.address
-        ?? probe.address
+      let declaredPort = manifest.ports.first { $0.number == port.number && $0.transport == port.transport }
+      probe.address = declaredPort?.address ?? probe.address
     }
-    guard let reason = prober.refusal(probe) else { return nil }
-    // Only the value of a field is the service's own text.
+    guard let reason = prober.failureReason(of: probe) else { return nil }
+    // Only a reason that quotes the value of a JSON field contains text from the service.
     guard case .http(_, let fields, _) = probe.kind, !fields.isEmpty else { return reason }
-    return ignoringIOErrors { () throws(InstallerError) in try blanking.redact(reason) }
+    return ignoringIOErrors { () throws(InstallerError) in try redactor.redact(reason) }
       ?? "its answer is not the expected one"
   }
 
-  /// The verb `probe`, with the certificates of the active release: its exit status.
+  /// Runs the `probe` command with the certificates of the active release, and returns its exit status.
+  ///
+  /// Each operand defines a probe. The command stops at the first one that fails, and prints the reason.
   static func run(_ operands: [String], in tree: NodeTree, console: Console) -> Int32 {
-    let probes: [BundleManifest.Probe] = operands.compactMap { BundleManifest.probe(operand: $0) }
-    guard probes.count == operands.count,
-      let release = ignoringIOErrors({ () throws(InstallerError) in
-        try InstalledRelease.load(at: NodePaths.current, in: tree)
-      })
-        ?? nil
-    else {
-      console.log(.error, probes.count == operands.count ? "cannot read the active release" : "not a probe")
+    let probes = operands.compactMap { BundleManifest.probe(operand: $0) }
+    guard probes.count == operands.count else {
+      console.log(.error, "not a probe")
+      return ExitCode.usage.rawValue
+    }
+    let activeRelease = ignoringIOErrors { () throws(InstallerError) in
+      try InstalledRelease.load(at: NodePaths.current, in: tree)
+    }
+    guard let release = activeRelease ?? nil else {
+      console.log(.error, "cannot read the active release")
       return ExitCode.usage.rawValue
     }
     for probe in probes {
-      guard let reason = ReleaseProbes(tree: tree, manifest: release.manifest).failureReason(of: probe) else {
-        continue
+      if let reason = ReleaseProbes(tree: tree, manifest: release.manifest).failureReason(of: probe) {
+        console.printResult(reason)
+        return 1
       }
-      console.printResult(reason)
-      return 1
     }
     return 0
   }
 
-  /// What this node shows to servers, and whom it trusts: each of its certificates with the authority that signed it, then
-  /// the authorities alone, then the system's own.
-  private static func clients(_ calls: any InstallerCalls, _ manifest: BundleManifest) -> [WebClient] {
+  /// Returns the web clients to try, in order: each of the node's certificates with the authority that signed it, then
+  /// each authority alone, then the system's authorities.
+  private static func makeClients(for manifest: BundleManifest, calls: any InstallerCalls) -> [WebClient] {
     var clients: [WebClient] = []
     for secret in manifest.secrets {
       guard let certificate = secret.certificate, let key = certificate.key else { continue }

@@ -1,162 +1,184 @@
 internal import Bundles
 
-/// Reads one answer of HTTP/1 (RFC 9112) as its pieces arrive. Interim answers are passed over.
+/// Parses one HTTP/1 response (RFC 9112) incrementally. Interim responses are skipped.
 struct ResponseReader {
-  /// Bytes that may come before a body, and between two of its chunks.
-  static let headerSizeLimit = 100 << 10
-
-  /// What is expected next.
-  private enum Part {
+  /// The part of the response that is expected next.
+  private enum State {
     case statusLine, header, chunkSize, chunkEnd, trailer
-    /// So many bytes.
-    case body(Int), chunk(Int)
-    /// Everything until the connection ends.
-    case rest
+    case body(remainingCount: Int)
+    case chunk(remainingCount: Int)
+    case bodyUntilEndOfStream
   }
 
-  /// Whether the text is curl's, which has the server's headers and a body without chunks.
-  private let isDecoded: Bool
-  private var part = Part.statusLine
-  private var line: [UInt8] = []
-  /// Bytes of lines since the last byte of the body.
-  private var headCount = 0
-  private var status = 0
-  private var length: Int?
-  /// The last of `Transfer-Encoding`.
-  private var coding: String?
+  /// The maximum number of bytes before the body, and between two of its chunks.
+  static let headerSizeLimit: Int = 100 << 10
+
+  /// Whether the input comes from curl, which prints the server's headers but has already decoded a chunked body.
+  private let isCurlOutput: Bool
+  private var state: State = .statusLine
+  private var partialLine: [UInt8] = []
+  /// The number of bytes in the lines since the last byte of the body.
+  private var headerSize: Int = 0
+  private var status: Int = 0
+  private var contentLength: Int?
+  /// The last value of `Transfer-Encoding`.
+  private var transferCoding: String?
   private var location: String?
   private var body: [UInt8] = []
 
-  init(isDecoded: Bool = false) { self.isDecoded = isDecoded }
+  init(isCurlOutput: Bool = false) { self.isCurlOutput = isCurlOutput }
 
-  /// The answer, once these bytes have completed or spoilt it.
+  /// The result if no more bytes arrive. It is a failure unless the body extends to the end of the stream.
+  var responseAtEndOfStream: WebClient.Response {
+    if case .bodyUntilEndOfStream = state { completedResponse } else { .failure(.connectionClosed) }
+  }
+
+  private var completedResponse: WebClient.Response { .status(status, body, location: location) }
+
+  /// Parses the next bytes. Returns the response once it is complete, a failure if it is invalid, and otherwise `nil`.
   mutating func consume(_ bytes: ArraySlice<UInt8>) -> WebClient.Response? {
-    var rest = bytes
-    while !rest.isEmpty {
-      switch part {
-      case .rest: _ = keep(rest.count, of: &rest)
+    var input = bytes
+    while !input.isEmpty {
+      switch state {
+      case .bodyUntilEndOfStream:
+        _ = consumeBody(upTo: input.count, from: &input)
       case .body(let count):
-        let left = keep(count, of: &rest)
-        if left == 0 { return whole }
-        part = .body(left)
+        let remainingCount = count - consumeBody(upTo: count, from: &input)
+        if remainingCount == 0 { return completedResponse }
+        state = .body(remainingCount: remainingCount)
       case .chunk(let count):
-        let left = keep(count, of: &rest)
-        part = left == 0 ? .chunkEnd : .chunk(left)
+        let remainingCount = count - consumeBody(upTo: count, from: &input)
+        state = remainingCount == 0 ? .chunkEnd : .chunk(remainingCount: remainingCount)
       case .statusLine, .header, .chunkSize, .chunkEnd, .trailer:
-        if let answer = takeLine(&rest) { return answer }
+        if let response = consumeLine(from: &input) { return response }
       }
     }
     return nil
   }
 
-  /// The answer if no more bytes come.
-  var responseAtEndOfStream: WebClient.Response {
-    if case .rest = part { whole } else { .failure(.connectionClosed) }
+  /// Moves up to `count` bytes from the input to the body and returns their number. Those beyond the size limit are discarded.
+  private mutating func consumeBody(upTo count: Int, from input: inout ArraySlice<UInt8>) -> Int {
+    let bytes = input.prefix(count)
+    body += bytes.prefix(WebClient.bodySizeLimit - body.count)
+    input = input.dropFirst(bytes.count)
+    headerSize = 0
+    return bytes.count
   }
 
-  private var whole: WebClient.Response { .status(status, body, location: location) }
-
-  /// Takes up to so many bytes of the body; how many of them are still to come.
-  private mutating func keep(_ count: Int, of rest: inout ArraySlice<UInt8>) -> Int {
-    let piece = rest.prefix(count)
-    body += piece.prefix(WebClient.bodySizeLimit - body.count)
-    rest = rest.dropFirst(piece.count)
-    headCount = 0
-    return count - piece.count
-  }
-
-  private mutating func takeLine(_ rest: inout ArraySlice<UInt8>) -> WebClient.Response? {
-    let piece = rest.prefix { $0 != 10 }
-    let isComplete = piece.count < rest.count
-    rest = rest.dropFirst(piece.count + 1)
-    line += piece
-    headCount += piece.count + (isComplete ? 1 : 0)
-    // A server of another protocol may greet and then wait.
-    if case .statusLine = part, !zip(line, "HTTP/".utf8).allSatisfy({ $0 == $1 }) {
+  /// Buffers the input up to the next line break, and handles the line once it is complete.
+  ///
+  /// - Returns: The response or failure if parsing has ended, or `nil` if it continues.
+  private mutating func consumeLine(from input: inout ArraySlice<UInt8>) -> WebClient.Response? {
+    let bytes = input.prefix { $0 != ASCII.newline }
+    let isComplete = bytes.count < input.count
+    input = input.dropFirst(bytes.count + 1)
+    partialLine += bytes
+    headerSize += bytes.count + (isComplete ? 1 : 0)
+    // A server of another protocol may send a greeting and then wait, so even a partial line is checked.
+    if case .statusLine = state, !zip(partialLine, "HTTP/".utf8).allSatisfy({ $0 == $1 }) {
       return .failure(.notHTTP)
     }
-    guard headCount <= Self.headerSizeLimit else {
+    guard headerSize <= Self.headerSizeLimit else {
       return .failure(.other("the headers of the answer are too long"))
     }
     guard isComplete else { return nil }
-    let text = line.last == 13 ? line.dropLast() : line[...]
-    line = []
-    return read(text)
+    let line = partialLine.last == UInt8(ascii: "\r") ? partialLine.dropLast() : partialLine[...]
+    partialLine = []
+    return handleLine(line)
   }
 
-  private mutating func read(_ line: ArraySlice<UInt8>) -> WebClient.Response? {
-    switch part {
+  /// Interprets a complete line according to the current state, and advances the state.
+  ///
+  /// - Returns: The response or failure if parsing has ended, or `nil` if it continues.
+  private mutating func handleLine(_ line: ArraySlice<UInt8>) -> WebClient.Response? {
+    switch state {
     case .statusLine:
-      let words = line.split(separator: 32)
-      guard words.count > 1, isDecoded || words[0].starts(with: "HTTP/1.".utf8), words[1].count == 3,
-        let number = Self.number(words[1], radix: 10), number >= 100
-      else { return .failure(.notHTTP) }
-      (status, length, coding, part) = (number, nil, nil, .header)
+      guard let code = parseStatusCode(in: line) else { return .failure(.notHTTP) }
+      status = code
+      contentLength = nil
+      transferCoding = nil
       location = nil
+      state = .header
     case .header:
-      if line.isEmpty { return beginBody() }
-      if location == nil, Self.lowercased(line.prefix(9)) == "location:" {
-        location = String(decoding: ByteMatcher.trimmingWhitespace(from: line.dropFirst(9)), as: UTF8.self)
-      }
-      if !isDecoded, !readHeader(line) { return .failure(.notHTTP) }
+      if line.isEmpty { return finishHeaders() }
+      recordLocation(from: line)
+      if !isCurlOutput, !recordFraming(from: line) { return .failure(.notHTTP) }
     case .chunkSize:
-      guard let size = Self.number(ByteMatcher.trimmingWhitespace(from: line.prefix { $0 != 59 }), radix: 16)
-      else {
-        return .failure(.notHTTP)
-      }
-      part = size == 0 ? .trailer : .chunk(size)
+      let digits = ByteMatcher.trimmingWhitespace(from: line.prefix { $0 != UInt8(ascii: ";") })
+      guard let size = Self.parseUnsignedInteger(digits, radix: 16) else { return .failure(.notHTTP) }
+      state = size == 0 ? .trailer : .chunk(remainingCount: size)
     case .chunkEnd:
       guard line.isEmpty else { return .failure(.notHTTP) }
-      part = .chunkSize
-    case .trailer: if line.isEmpty { return whole }
-    case .body, .chunk, .rest: break
+      state = .chunkSize
+    case .trailer:
+      if line.isEmpty { return completedResponse }
+    case .body, .chunk, .bodyUntilEndOfStream:
+      break
     }
     return nil
   }
 
-  /// Notes what says where the body ends; whether the line is a header that agrees with those before it.
-  private mutating func readHeader(_ line: ArraySlice<UInt8>) -> Bool {
-    // Continues the header above.
-    if line.first == 32 || line.first == 9 { return true }
-    guard let colon = line.firstIndex(of: 58) else { return false }
-    let values = line[(colon + 1)...].split(separator: 44, omittingEmptySubsequences: false)
+  /// Returns the code in a status line, or `nil` if the line is invalid. Only curl may report a version other than 1.x.
+  private func parseStatusCode(in line: ArraySlice<UInt8>) -> Int? {
+    let fields = line.split(separator: ASCII.space)
+    guard fields.count > 1, isCurlOutput || fields[0].starts(with: "HTTP/1.".utf8), fields[1].count == 3,
+      let code = Self.parseUnsignedInteger(fields[1], radix: 10), code >= 100
+    else { return nil }
+    return code
+  }
+
+  /// Stores the value of a header line if it is the first `Location` header.
+  private mutating func recordLocation(from line: ArraySlice<UInt8>) {
+    let prefix = "location:"
+    guard location == nil, Self.lowercased(line.prefix(prefix.utf8.count)) == prefix else { return }
+    let value = ByteMatcher.trimmingWhitespace(from: line.dropFirst(prefix.utf8.count))
+    location = String(decoding: value, as: UTF8.self)
+  }
+
+  /// Stores the value of a `Content-Length` or `Transfer-Encoding` header, and ignores other headers.
+  ///
+  /// - Returns: `false` if the line is malformed or contradicts an earlier length.
+  private mutating func recordFraming(from line: ArraySlice<UInt8>) -> Bool {
+    // An indented line continues the previous header.
+    if line.first == ASCII.space || line.first == UInt8(ascii: "\t") { return true }
+    guard let colon = line.firstIndex(of: ASCII.colon) else { return false }
+    let values = line[(colon + 1)...].split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false)
     switch Self.lowercased(line[..<colon]) {
     case "content-length":
       for value in values {
-        guard let number = Self.number(ByteMatcher.trimmingWhitespace(from: value), radix: 10),
-          length ?? number == number
-        else {
-          return false
-        }
-        length = number
+        guard let length = Self.parseUnsignedInteger(ByteMatcher.trimmingWhitespace(from: value), radix: 10),
+          contentLength == nil || contentLength == length
+        else { return false }
+        contentLength = length
       }
     case "transfer-encoding":
-      coding = values.last.map { Self.lowercased(ByteMatcher.trimmingWhitespace(from: $0)) }
-    default: break
+      transferCoding = values.last.map { Self.lowercased(ByteMatcher.trimmingWhitespace(from: $0)) }
+    default:
+      break
     }
     return true
   }
 
-  /// As RFC 9112, 6.3.
-  private mutating func beginBody() -> WebClient.Response? {
+  /// Sets the state that follows the headers (RFC 9112, 6.3). Returns the response if it is final and has no body.
+  private mutating func finishHeaders() -> WebClient.Response? {
     if status < 200 {
-      part = .statusLine
+      state = .statusLine
     } else if status == 204 || status == 304 {
-      return whole
-    } else if coding == "chunked" {
-      part = .chunkSize
-    } else if let length {
-      if length == 0 { return whole }
-      part = .body(length)
+      return completedResponse
+    } else if transferCoding == "chunked" {
+      state = .chunkSize
+    } else if let contentLength {
+      if contentLength == 0 { return completedResponse }
+      state = .body(remainingCount: contentLength)
     } else {
-      part = .rest
+      state = .bodyUntilEndOfStream
     }
     return nil
   }
 
-  /// Digits alone: `Int` would take a sign.
-  private static func number(_ digits: ArraySlice<UInt8>, radix: Int) -> Int? {
-    guard digits.first != 43, digits.first != 45 else { return nil }
+  /// Parses a number that consists only of digits. Unlike `Int.init`, it rejects a sign.
+  private static func parseUnsignedInteger(_ digits: ArraySlice<UInt8>, radix: Int) -> Int? {
+    guard digits.first != UInt8(ascii: "+"), digits.first != ASCII.hyphen else { return nil }
     return Int(String(decoding: digits, as: UTF8.self), radix: radix)
   }
 

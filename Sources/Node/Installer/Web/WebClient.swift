@@ -1,65 +1,78 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Asks servers: over plain HTTP by itself, over HTTPS through the node's curl. No proxy is used and no redirection
-/// followed. docs/decisions.md says why there are two ways.
+/// Sends plain HTTP requests itself, and HTTPS requests with the node's curl. docs/decisions.md explains why.
+///
+/// It uses no proxy and follows no redirects.
 struct WebClient {
-  let calls: any InstallerCalls
-  /// Of the authority that servers' certificates are held against; the system's own otherwise.
-  var authority: String?
-  /// What this node shows: paths of a certificate and its key.
-  var identity: (certificate: String, key: String)?
-  /// The root whose /etc/hosts names the servers of plain HTTP.
-  var root = "/"
+  /// The paths of a client certificate and its key.
+  typealias Identity = (certificate: String, key: String)
 
-  /// What came of a request.
+  /// The result of a request.
   enum Response: Equatable {
+    /// The server responded with this status code, body and `Location` header.
     case status(Int, [UInt8], location: String? = nil)
     case failure(WebError)
   }
 
-  /// Bytes of an answer that are kept; what follows is left out.
-  static let bodySizeLimit = 1 << 20
-  /// Of the time of a request, what making the connection may take.
-  static let connectTimeoutSeconds = 5
+  /// The number of bytes of a response body that are kept. The rest is discarded.
+  static let bodySizeLimit: Int = 1 << 20
+  /// The part of a request's timeout that connecting may take.
+  static let connectTimeoutSeconds: Int = 5
+  private static let excerptLength: Int = 200
 
-  func send(_ request: WebRequest, timeoutSeconds seconds: Int) -> Response {
+  let calls: any InstallerCalls
+  /// The path of the CA certificate that servers are verified against, or `nil` for the system's authorities.
+  var authority: String?
+  /// The certificate that this node presents to servers.
+  var identity: Identity?
+  /// The root directory whose /etc/hosts resolves the servers of plain HTTP requests.
+  var root: String = "/"
+
+  /// Validates a request and sends it once, with a timeout of at least one second.
+  func send(_ request: WebRequest, timeoutSeconds: Int) -> Response {
     guard let address = WebAddress(request.url) else { return .failure(.other("not a URL")) }
-    if let problem = request.validationError { return .failure(.other(problem)) }
-    let seconds = max(1, seconds)
+    if let message = request.validationError { return .failure(.other(message)) }
+    let timeoutSeconds = max(1, timeoutSeconds)
     guard address.isSecure else {
-      return PlainRequest(client: self, address: address, seconds: seconds).send(request)
+      return PlainHTTPTransport(client: self, address: address, timeoutSeconds: timeoutSeconds).send(request)
     }
-    return CurlRequest(client: self, address: address, seconds: seconds).send(request)
+    return CurlTransport(client: self, address: address, timeoutSeconds: timeoutSeconds).send(request)
   }
 
-  /// Those of the clients that make a difference to a server: without TLS they are all alike.
-  static func distinct(_ clients: [WebClient], for url: String) -> [WebClient] {
+  /// Returns a socket that is connected to the first of a host's addresses that accepts. The caller must close it.
+  ///
+  /// The deadline is a time of `calls.milliseconds()`.
+  func connect(to address: WebAddress, deadline: Int) -> Result<Int32, WebError> {
+    let rootDescriptor = calls.openNamed(root, isFolder: true)
+    let ipAddresses = NameResolver(tree: NodeTree(calls: calls, root: rootDescriptor))
+      .resolve(address.host, timeoutMilliseconds: deadline - calls.milliseconds())
+    if rootDescriptor >= 0 { _ = calls.close(rootDescriptor) }
+    var firstError: WebError?
+    for (index, ipAddress) in ipAddresses.enumerated() {
+      // The remaining time is shared, so that an address that does not respond leaves time for the others.
+      let timeout = (deadline - calls.milliseconds()) / (ipAddresses.count - index)
+      let socket = calls.openStream(ipAddress, port: address.effectivePort, milliseconds: timeout)
+      if socket >= 0 { return .success(socket) }
+      // The error of the first address is reported, because the node prefers that address.
+      if firstError == nil {
+        let errno = NodeErrno(-socket)
+        firstError = errno == .timedOut ? .timedOut : .unreachable(errno)
+      }
+    }
+    return .failure(firstError ?? .unresolved(address.host))
+  }
+
+  /// Returns the clients that are worth trying for a URL: all for HTTPS, and otherwise the first, as only TLS tells them apart.
+  static func candidates(among clients: [WebClient], for url: String) -> [WebClient] {
     WebAddress(url)?.isSecure == true ? clients : Array(clients.prefix(1))
   }
 
-  /// A connection to the first of a host's addresses that takes one. All times are of `calls.milliseconds`.
-  func connect(to address: WebAddress, deadline: Int) -> Result<Int32, WebError> {
-    let folder = calls.openNamed(root, isFolder: true)
-    let addresses = NameResolver(tree: NodeTree(calls: calls, root: folder))
-      .resolve(address.host, timeoutMilliseconds: deadline - calls.milliseconds())
-    if folder >= 0 { _ = calls.close(folder) }
-    var failure: WebError?
-    for (index, candidate) in addresses.enumerated() {
-      // An address that is silent leaves time for the others.
-      let share = (deadline - calls.milliseconds()) / (addresses.count - index)
-      let stream = calls.openStream(candidate, port: address.effectivePort, milliseconds: share)
-      if stream >= 0 { return .success(stream) }
-      // The first is the one that the node prefers.
-      failure =
-        failure ?? (-stream == NodeErrno.timedOut.number ? .timedOut : .unreachable(NodeErrno(-stream)))
-    }
-    return .failure(failure ?? .unresolved(address.host))
-  }
-
-  /// What a server says of a failure, short enough for a line of a log.
+  /// Returns the start of a response body as one line of printable ASCII for a log, or `nil` if that would be empty.
   static func printableExcerpt(of body: [UInt8]) -> String? {
-    let text = body.prefix(200).map { (33...126).contains($0) ? $0 : 32 }.split(separator: 32)
-    return text.isEmpty ? nil : String(decoding: Array(text.joined(separator: [32])), as: UTF8.self)
+    let printable = body.prefix(excerptLength).map { ASCII.isPrintable($0) ? $0 : ASCII.space }
+    let words = printable.split(separator: ASCII.space)
+    guard !words.isEmpty else { return nil }
+    return String(decoding: Array(words.joined(separator: [ASCII.space])), as: UTF8.self)
   }
 }

@@ -1,11 +1,11 @@
 internal import Bundles
 
 extension WebRequest {
-  /// Returns the request that follows a redirect within the site, or `nil` if the answer is no such redirect.
+  /// Returns the request that follows a redirect within the site, or `nil` if the response is not such a redirect.
   ///
   /// The new request has the same scheme, address, port and headers, whatever the `Location` says.
-  func redirected(by answer: WebClient.Response) -> WebRequest? {
-    guard case .status(let status, _, let location?) = answer, [301, 302, 303, 307, 308].contains(status),
+  func redirected(by response: WebClient.Response) -> WebRequest? {
+    guard case .status(let status, _, let location?) = response, [301, 302, 303, 307, 308].contains(status),
       !location.isEmpty, let address = WebAddress(url),
       let target = WebAddress(Self.absoluteURL(for: Self.percentEncoded(location), relativeTo: address)),
       isWithinSite(target, of: address)
@@ -15,6 +15,7 @@ extension WebRequest {
     return next
   }
 
+  /// Returns whether a redirect's target has the host and port of the request's address or of its `Host` header.
   private func isWithinSite(_ target: WebAddress, of address: WebAddress) -> Bool {
     let hostHeader = headers.first { BundleManifest.lowercased($0.name) == "host" }?.value
     let namedSite = hostHeader.flatMap { WebAddress("http://" + $0) } ?? address
@@ -39,12 +40,15 @@ extension WebRequest {
     return base.origin + NodePaths.parent(of: base.path) + "/" + reference
   }
 
+  /// Returns a text in which the bytes that a URL must not contain are percent-encoded.
   private static func percentEncoded(_ text: String) -> String {
     var encoded = ""
     for byte in text.utf8 {
-      let isPlain = (33...126).contains(byte) && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\\")
-      encoded +=
-        isPlain ? String(decoding: [byte], as: UTF8.self) : (byte < 16 ? "%0" : "%") + String(byte, radix: 16)
+      if WebAddress.isAllowedUnescaped(byte) {
+        encoded += String(decoding: [byte], as: UTF8.self)
+      } else {
+        encoded += (byte < 16 ? "%0" : "%") + String(byte, radix: 16)
+      }
     }
     return encoded
   }

@@ -1,21 +1,21 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Why a request got no answer.
+/// The reason why a request got no response.
 enum WebError: Error, Equatable {
-  /// The host has no address.
+  /// The named host has no address.
   case unresolved(String)
-  /// No connection was made; why, where that is known.
+  /// Connecting failed, with the error number if it is known.
   case unreachable(NodeErrno?)
-  /// The connection ended before the answer did.
+  /// The connection ended before the response was complete.
   case connectionClosed
   case timedOut
-  /// One side does not accept the other's certificate: nothing was asked.
+  /// One side rejected the other's certificate, so the request was not sent.
   case untrusted
   case notHTTP
   case other(String)
 
-  /// For the messages of the first boot's steps, which other tools rely on.
+  /// A general description for the logs of first-boot steps. Other tools rely on its wording.
   var summary: String {
     switch self {
     case .unresolved: "cannot resolve the name"
@@ -23,22 +23,23 @@ enum WebError: Error, Equatable {
     case .timedOut: "timed out"
     case .untrusted: "certificate error"
     case .notHTTP: "not an HTTP response"
-    case .other(let text): text
+    case .other(let message): message
     }
   }
 
-  /// For an operator who waits for a probe.
+  /// A detailed description for an operator who is waiting for a probe.
   var reason: String {
     switch self {
     case .unresolved(let host): "cannot resolve \(host)"
-    case .unreachable(let cause): cause.map { BundleManifest.lowercased($0.text) } ?? "cannot connect"
+    case .unreachable(let errno): errno.map { BundleManifest.lowercased($0.text) } ?? "cannot connect"
     case .connectionClosed: "connection closed before the end of the answer"
     case .timedOut, .untrusted, .notHTTP, .other: summary
     }
   }
 
-  /// Whether the server may answer who comes with other certificates. With TLS 1.3, a server refuses a client's only
-  /// after the handshake, which looks like a connection that is cut.
+  /// Whether the request might succeed with other certificates.
+  ///
+  /// With TLS 1.3, a server rejects a client certificate only after the handshake, which looks like a closed connection.
   var mayBeCertificateError: Bool {
     switch self {
     case .untrusted, .connectionClosed, .other: true
