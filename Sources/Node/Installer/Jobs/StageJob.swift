@@ -35,7 +35,7 @@ struct StageJob {
     let transaction = ReleaseTransaction(context.tree)
     do throws(InstallerError) {
       try transaction.log.begin([
-        .begin(oldID: active?.id ?? "-", newID: prepared.release.id, stagesRelease: true)
+        .begin(oldID: active?.id ?? TransactionLog.noRelease, newID: prepared.release.id, stagesRelease: true)
       ])
       try transaction.removeStagedPointer()
       try prepared.write()
