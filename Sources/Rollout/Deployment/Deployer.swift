@@ -52,8 +52,8 @@ public struct Deployer: Sendable {
     try record.write(to: fleet.recordDirectory)
   }
 
-  /// Claims the run's name and returns the context for changing nodes. From here on, Ctrl-C ends the run only
-  /// between steps.
+  /// Stores the name under which this run locks nodes, and returns the context for changing them. From here on, Ctrl-C
+  /// ends the run only between steps.
   func beginRun(options: DeploymentOptions, progress: ProgressLog) throws -> ExecutionContext {
     try runName.claim()
     try HostFolder(fleet.recordDirectory).replace(".gitignore", with: Array("*\n".utf8), mode: 0o644)

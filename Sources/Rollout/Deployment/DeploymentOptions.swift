@@ -105,7 +105,7 @@ public struct DeploymentOptions: Sendable {
     }
   }
 
-  /// Returns the arguments that pass the operator's waivers and data options to the installer.
+  /// Returns the arguments that pass options such as `--skip` and `--restore` on to the node's installer.
   func installerArguments(for step: DeploymentStep) -> [String] {
     let skipArguments = skippedRules.filter { !Self.toolRules.contains($0) }.flatMap { ["--skip", $0] }
     guard step.action == .install else { return skipArguments }
@@ -135,7 +135,7 @@ public struct DeploymentOptions: Sendable {
   /// Whether the nodes get the current secrets.
   var sendsSecrets: Bool { goal == .release || goal == .secrets }
 
-  /// Returns notes on the surprising effects of selecting only some nodes.
+  /// Returns notes for the operator if the selected nodes omit the canary, or a node that shares a restored secret.
   public func notes(for fleet: ConnectedFleet) -> [String] {
     var notes: [String] = []
     if let canary, !nodes.contains(canary) {

@@ -17,8 +17,8 @@ struct ActivationCheck {
     }
   }
 
-  /// Reports the first problem with activating a system: an unconfirmed boot, a missing unit, an inhibitor,
-  /// or a failed dry run.
+  /// Reports the first reason why a node cannot activate its new NixOS system: an unconfirmed boot, a missing unit, a
+  /// change that needs a reboot, or a failed dry run.
   private func activationFindings(of step: DeploymentStep) -> Report {
     let node = step.node
     if step.changesSystem, let status = step.answer?.status, status.isOnTrial {

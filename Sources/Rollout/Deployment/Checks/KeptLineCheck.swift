@@ -5,7 +5,8 @@ internal import FleetAccess
 internal import FleetModel
 internal import RolloutPlanning
 
-/// Reports the changes to files that `keep` holds back, and checks the option that applies them anyway.
+/// Reports changes that do not reach a node because a file's `keep` setting preserves the lines that its daemon writes.
+/// It also checks `--overwrite-kept`, which applies them anyway.
 struct KeptLineCheck {
   let plan: DeploymentPlan
   let suggestions: CommandSuggestions

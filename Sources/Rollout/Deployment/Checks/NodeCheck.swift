@@ -30,7 +30,7 @@ struct NodeCheck {
     return report
   }
 
-  /// Reports problems with the machine of a selected node, whether or not the node changes.
+  /// Reports an unfinished `remove` or `eject`, problems with the node's distribution, and ports that ufw closes.
   private func hostFindings(of node: FleetNode, answer: NodeAnswer) -> Report {
     var report = node.departureFindings(for: answer, suggestions: suggestions)
     report.merge(node.distributionFindings(for: answer, suggestions: suggestions))

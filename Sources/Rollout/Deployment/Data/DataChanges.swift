@@ -44,8 +44,8 @@ struct DataChanges: Sendable {
     gained.filter { $0.node == node && !isEmpty($0) }
   }
 
-  /// Returns whether a gained directory has no files. Subdirectories that are left behind do not count,
-  /// because the service does not look there.
+  /// Returns whether a data directory that a service starts to use has no files. Old data directories inside it do not
+  /// count, because the service does not look there.
   func isEmpty(_ directory: Directory) -> Bool {
     let subdirectories = leftBehind.filter { other in
       other.node == directory.node && other.content.place.hasPrefix(directory.content.place + "/")
@@ -53,7 +53,7 @@ struct DataChanges: Sendable {
     return directory.content.files <= subdirectories.map(\.content.files).reduce(0, +)
   }
 
-  /// Returns the directories that are left behind and whose data may belong in `target`, the likeliest first.
+  /// Returns the directories that lose their service and whose data may belong in `target`, the likeliest first.
   func possibleSources(of target: Directory) -> [Directory] {
     let sourcesAtSamePath = leftBehind.filter { $0.path == target.path }
       .sorted { $0.content.newest > $1.content.newest }

@@ -30,7 +30,8 @@ struct DataInspector: Sendable {
       fleet.nodes, snapshot: fullSnapshot, soughtPaths: Set(changes.gained.map(\.path)))
   }
 
-  /// Inspects the data directories of these nodes concurrently, and merges the results.
+  /// Asks the nodes concurrently what is in the data directories that they gain or lose, and in those of `soughtPaths`
+  /// that their profiles do not use.
   private func inspectNodes(_ nodes: [FleetNode], snapshot: FleetSnapshot, soughtPaths: Set<String>) async
     -> DataChanges
   {

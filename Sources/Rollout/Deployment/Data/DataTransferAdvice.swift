@@ -34,7 +34,7 @@ struct DataTransferAdvice {
     return nil
   }
 
-  /// The advice to copy the data, with a pipeline that stops the service and sets existing data aside.
+  /// The advice to copy the data, with a pipeline that stops the service and renames a non-empty target to `*.old`.
   private var copyAdvice: String {
     let suggestions = fleet.suggestions
     let sourcePath = shellWord(source.content.place)

@@ -71,7 +71,7 @@ public struct FleetEjection: DecommissionPlan {
     return report
   }
 
-  /// Reports each group that would lose its majority while the departure restarts the node's service.
+  /// Reports each quorum group that would lose its majority while ejecting the host restarts its service.
   private func quorumFindings(for departure: HostDeparture, snapshot: FleetSnapshot, fleet: ConnectedFleet)
     -> Report
   {

@@ -260,7 +260,7 @@ public struct MemberRemoval: DecommissionPlan {
     return report
   }
 
-  /// Stops the node's cluster services permanently, and renames their state.
+  /// Stops the node's cluster services permanently, and renames their membership data to `*.removed-TIME`.
   private func stopClusterServices(context: ExecutionContext) async -> Report {
     context.log("stops its cluster services", on: node)
     return await node.reportingConnectionFailure(suggestions: context.suggestions) {

@@ -58,7 +58,8 @@ struct Checkout: Sendable {
     change.run.checkout == cloneID || change.run.checkout == locationID
   }
 
-  /// Returns a run of this checkout with a new random identifier. The first run also writes the clone's token.
+  /// Returns a new random identity for a run in the nodes' history. The first call also writes a file into the git
+  /// directory that identifies this clone.
   ///
   /// - Parameter rolloutID: The rollout that the run continues, or `nil` if it starts a new one.
   func makeRun(continuing rolloutID: String?) -> NodeChange.Run {

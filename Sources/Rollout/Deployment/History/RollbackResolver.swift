@@ -11,7 +11,7 @@ struct RollbackResolver: Sendable {
   let fleet: ConnectedFleet
   let snapshot: FleetSnapshot
 
-  /// Asks the nodes which releases they keep. A node that cannot list them has no entry.
+  /// Asks the nodes which releases they keep for a rollback. A node that cannot list them has no entry.
   func fetchKeptReleases(on nodes: [FleetNode]) async -> [Name: [RollbackTarget]] {
     let prerequisites = NodePrerequisites.load(for: nodes, store: fleet.secrets)
     return await nodes.mapConcurrently { node -> [RollbackTarget]? in

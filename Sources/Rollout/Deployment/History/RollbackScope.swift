@@ -72,7 +72,7 @@ struct RollbackScope {
     }
   }
 
-  /// Returns the rollbacks to the fleet's state after the rollout of `version`, or `nil` if there was none.
+  /// Returns the rollbacks to the releases that ran after the rollout of `version`, or `nil` if there was none.
   ///
   /// A node that the rollout left alone returns to the release that it ran at that time.
   ///

@@ -6,8 +6,8 @@ internal import Host
 internal import NodeConnections
 internal import RolloutPlanning
 
-/// Checks that each release of a plan may follow the node's active one, given their sequences and the
-/// checkouts that they come from.
+/// Checks that each release of a plan may follow the node's active one, given their sequences (the numbers that order
+/// releases) and the checkouts that they come from.
 struct SequenceCheck {
   let plan: DeploymentPlan
   let suggestions: CommandSuggestions
@@ -68,8 +68,8 @@ struct SequenceCheck {
       help: "fix or revert the change in the \(source) first, unless the release was not at fault")
   }
 
-  /// Describes the work in `change` that a node would lose to this checkout's release with the same sequence,
-  /// or returns `nil` if it loses none.
+  /// Describes the commits or uncommitted edits of `change` that a node would lose to this checkout's release with the
+  /// same sequence number. Returns `nil` if it loses none.
   ///
   /// A commit that this checkout has amended, and its own uncommitted changes, are meant to be replaced.
   private func describeLostWork(replacing change: NodeChange) -> String? {

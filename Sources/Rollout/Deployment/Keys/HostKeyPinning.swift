@@ -22,7 +22,7 @@ public struct HostKeyPinning: Sendable {
     return keys.isEmpty ? nil : PinOffer(keys: keys, retryCommand: fleet.suggestions.retry)
   }
 
-  /// Pins the host key of a node. Throws unless the key has this fingerprint.
+  /// Fetches a node's SSH host key, and records it as trusted. Throws unless the key has this fingerprint.
   public func pin(_ node: FleetNode, fingerprint: String) async throws {
     let key: HostKey
     do throws(ConnectionFailure) {

@@ -96,7 +96,7 @@ struct KeyMaintenance: Sendable {
       SecretRules.unfinishedRekeying, message: "does not show its new host key", help: help, severity: .error)
   }
 
-  /// Queries and leases the nodes, and runs `work` on all of them concurrently. Throws if it fails on any.
+  /// Locks the nodes against other runs, and runs `work` on all of them concurrently. Throws if it fails on any.
   private func runUnderLeases(
     on nodes: [FleetNode],
     _ work:

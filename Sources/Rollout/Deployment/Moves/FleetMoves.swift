@@ -20,7 +20,7 @@ struct FleetMoves: Sendable {
   /// Creates a value in which nothing moves.
   init() {}
 
-  /// Finds the moves and the new addresses that these steps cause.
+  /// Finds the services that these steps move between nodes, and the IP addresses that they introduce.
   init(_ nodes: [FleetNode], snapshot: FleetSnapshot, steps: [Name: DeploymentStep], isRollback: Bool) {
     let placements = ServicePlacement.all(on: nodes, snapshot: snapshot, steps: steps)
     let addressBook = AddressBook(nodes)
@@ -84,7 +84,7 @@ struct FleetMoves: Sendable {
     )
   }
 
-  /// Returns whether the node's state matters to a move or to a new address.
+  /// Returns whether the node owns a new IP address, or may run, call or have data of a service that changes nodes.
   func concerns(_ node: Name) -> Bool {
     newAddresses.contains { $0.owner.name == node }
       || services.contains { move in

@@ -42,7 +42,7 @@ struct NewAddressCheck {
         node: owner.name.description))
   }
 
-  /// Returns the reason why the address may not reach its owner after the rollout, or `nil` if there is none.
+  /// Returns why the new address may not lead to its node after the rollout, or `nil` if there is no problem.
   private func findProblem() -> Problem? {
     guard let answer = plan.moves.snapshot[owner.name] else { return problemWithoutAnswer() }
     let machineAddresses = answer.addresses.compactMap { IPAddress($0) }
@@ -57,7 +57,7 @@ struct NewAddressCheck {
     return problemWithUnmanagedNetwork(answer: answer, machineAddresses: machineAddresses)
   }
 
-  /// Returns a problem if an unselected owner has not answered, and the address matters to running nodes.
+  /// Returns a problem if the address's node, which has not answered, is unselected and running nodes need the address.
   private func problemWithoutAnswer() -> Problem? {
     // `NodeCheck` reports a selected node that does not answer.
     guard !plan.options.nodes.contains(owner.name),
@@ -70,7 +70,7 @@ struct NewAddressCheck {
       isCertain: newAddress.replacesAnother && !plan.options.excludedNodes.contains(owner.name))
   }
 
-  /// Returns a problem if the owner's generated NixOS system, which would add the address, is not deployed.
+  /// Returns a problem if the plan does not deploy the generated NixOS system that would give the node its address.
   private func problemWithGeneratedSystem() -> Problem? {
     guard ownerStep == nil else { return nil }
     return Problem(
@@ -78,7 +78,7 @@ struct NewAddressCheck {
       isCertain: newAddress.replacesAnother)
   }
 
-  /// Returns a problem if peers get the address, but the owner does not reboot to apply its network files.
+  /// Returns a problem if other nodes learn the address, but its node does not reboot to apply its network files.
   private func problemWithNetworkFiles() -> Problem? {
     guard !newAddress.peerSteps.isEmpty, ownerStep == nil || plan.options.rebootPolicy != .always else {
       return nil
@@ -90,7 +90,7 @@ struct NewAddressCheck {
       isCertain: ownerStep == nil && newAddress.replacesAnother)
   }
 
-  /// Returns a problem for an owner that lacks the address, and whose network the profile does not configure.
+  /// Returns a problem for a node that lacks its new address, and whose network the profile does not configure.
   ///
   /// Returns `nil` if nothing relies on the address, or if it was deployed before and NAT may provide it.
   private func problemWithUnmanagedNetwork(answer: NodeAnswer, machineAddresses: [IPAddress]) -> Problem? {

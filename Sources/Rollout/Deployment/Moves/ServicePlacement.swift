@@ -41,7 +41,7 @@ struct ServicePlacement: Sendable {
     affectedNodes.intersection(nodesAfter).subtracting(leavingNodes.isEmpty ? nodesBefore : servingNodes)
   }
 
-  /// Returns the placement of every service in the profiles, sorted by name.
+  /// Returns on which nodes each service of the profiles runs before and after the rollout, sorted by service name.
   static func all(on nodes: [FleetNode], snapshot: FleetSnapshot, steps: [Name: DeploymentStep])
     -> [ServicePlacement]
   {
@@ -96,8 +96,8 @@ struct ServicePlacement: Sendable {
     if node.clusterServices.contains(where: { $0.name == service.name }) { isCluster = true }
   }
 
-  /// Records whether a node has the service before and after its step, and in which state. If the node cannot
-  /// tell, it is assumed to match its profile.
+  /// Records whether a node has the service before and after its step, and whether it runs and is ready there. If the
+  /// node cannot tell, it is assumed to match its profile.
   private mutating func addState(of node: FleetNode, answer: NodeAnswer?, step: DeploymentStep?) {
     let isPlanned = plannedNodes.contains(node.name)
     guard let answer, !units.isEmpty, answer.status?.release == nil || answer.status?.listsServices == true

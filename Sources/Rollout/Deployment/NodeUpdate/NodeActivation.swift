@@ -7,8 +7,8 @@ internal import NodeConnections
 struct NodeActivation: NodeOperation {
   let update: NodeUpdate
 
-  /// Waits for the end of the switch. Returns its state and the seconds that it spent waiting for services to start, or
-  /// `nil` if the node stays silent or the switch never ends.
+  /// Waits until the node has finished switching releases. Returns the result and the seconds spent waiting for
+  /// services to start, or `nil` if the node stays silent or the switch never ends.
   func awaitSwitchEnd() async -> (state: SwitchState, startupSeconds: Int)? {
     // A switch that fails activates the previous release as well.
     let deadline = Deadline(seconds: 2 * node.activationSeconds)

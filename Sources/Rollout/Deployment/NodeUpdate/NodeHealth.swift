@@ -54,7 +54,7 @@ struct NodeHealth: NodeOperation {
       help: rollbackHelp + "repair the node, then run `\(suggestions.retry)`")
   }
 
-  /// Logs the end of the units' journals under the new release. Returns the first sandbox setting that they point to.
+  /// Logs the end of the units' journals. Returns the first systemd sandbox setting that may explain a failure.
   @discardableResult
   func logJournals(of units: [String], until failureTime: Int? = nil) async -> SandboxSuspect? {
     var firstSuspect: SandboxSuspect?

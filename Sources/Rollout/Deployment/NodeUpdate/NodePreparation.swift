@@ -29,7 +29,7 @@ struct NodePreparation: NodeOperation {
     return try await validateRelease()
   }
 
-  /// Runs trial instances one after the other, and returns the errors of the first that fails.
+  /// Tests the new release with a temporary second instance of each service, and returns the first failure's errors.
   func testTrialInstances(_ trials: [TrialInstance]) async throws(ConnectionFailure) -> Report {
     for trial in trials {
       let leaseReport = try await context.renewLease(on: node)
@@ -55,7 +55,7 @@ struct NodePreparation: NodeOperation {
     return report
   }
 
-  /// Stages the release, and retries if the node is busy or the connection fails. A partial copy is continued.
+  /// Copies the release to the node, and retries if it is busy or the connection fails. A partial copy is continued.
   private func stageWithRetries() async throws(ConnectionFailure) -> NodeShell.Outcome {
     for _ in 0..<Self.stagingRetries where !HostInterruption.isWanted {
       if let outcome = try? await update.updater.stage(), !outcome.isBusy { return outcome }

@@ -8,7 +8,7 @@ internal import RolloutPlanning
 struct NodeReboot: NodeOperation {
   let update: NodeUpdate
 
-  /// Waits until the node has booted its new system, and takes its lease again.
+  /// Waits until the node has booted its new, unconfirmed NixOS system, and locks it against other runs again.
   func awaitTrialBoot(after previousBootID: String) async throws(SwitchError) {
     progress.updateWait(on: node.name, reason: "the reboot")
     // A system that nobody reaches boots, counts down, and reboots.

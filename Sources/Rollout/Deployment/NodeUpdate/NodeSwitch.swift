@@ -53,7 +53,7 @@ struct NodeSwitch: NodeOperation {
     }
   }
 
-  /// Renews the lease, adds to the history and starts the switch, in one remote call.
+  /// Renews this run's lock on the node, adds to its history and starts activating the release, in one remote call.
   private func startSwitch() async throws(ConnectionFailure) -> Report {
     let switchCommand = try await update.updater.makeSwitchCommand(confirmWithin: window)
     let commands =
@@ -95,7 +95,7 @@ struct NodeSwitch: NodeOperation {
     return startupSeconds
   }
 
-  /// Runs the tasks that come between the start of some units and that of the others.
+  /// Runs the tasks that come between the start of two sets of units, such as a migration after its database starts.
   private func runSwitchTasks() async throws(SwitchError) {
     if let failure = await NodeActivation(update: update).startUnits(runningBetween: update.switchTasks) {
       throw .releaseFailed(failure)

@@ -108,7 +108,7 @@ struct SwitchRecovery: NodeOperation {
     return status.broken.filter(expectedUnits.contains)
   }
 
-  /// Returns the node's state once nothing is changing on it, or `nil` after a timeout.
+  /// Queries the node until no switch or rollback is running on it. Returns its answer, or `nil` after a timeout.
   private func awaitIdleNode() async -> NodeAnswer? {
     await Deadline(seconds: update.rollbackTimeout).poll {
       (try? await shell.ask(node.host, node.fullQuery)).flatMap { $0.isBusy ? nil : $0 }

@@ -99,8 +99,8 @@ final class UnitWatch: Sendable {
     }
   }
 
-  /// Queries the node, and returns the units that have become unhealthy since the baseline, in order of name.
-  /// It leaves out those that the step stops, and those that the operator allows to fail.
+  /// Queries the node, and returns the units that have become unhealthy since the rollout began, in order of name. It
+  /// leaves out those that the step stops, and those that the operator allows to fail.
   private func fetchUnhealthyUnits() async throws(ConnectionFailure) -> [UnhealthyUnit] {
     let previousStates = baseline.withLock { $0 }
     let currentStates = try await context.shell.unitsNow(since: previousStates, on: step.node.host)

@@ -15,7 +15,7 @@ struct UpdateTasks: Sendable {
 
   private var node: FleetNode { step.node }
 
-  /// Marks the after-update tasks as pending, then runs the before-update tasks up to the first that fails.
+  /// Records on the node that its after-update tasks are due, then runs the before-update tasks until one fails.
   func runBeforeUpdate() async -> Report {
     var report = node.tasksAfterUpdate.isEmpty ? Report() : await markAfterUpdateTasks(asPending: true)
     for task in plan.tasks(before: step) where !report.hasErrors {

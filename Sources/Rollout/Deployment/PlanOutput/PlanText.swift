@@ -92,7 +92,7 @@ public struct PlanText {
       + (plan.options.goal == .rollback ? " returned" : " updated")
   }
 
-  /// Returns the heading of a wave, which says what it interrupts.
+  /// Returns the heading for nodes that change together, such as "first start" or "update; no service restarts".
   private func title(of wave: RolloutPlan.Wave) -> String {
     let steps = plan.steps(in: wave)
     let job: String = if case .restart = plan.options.goal { "restart" } else { "update" }

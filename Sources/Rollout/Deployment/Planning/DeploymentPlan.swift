@@ -5,8 +5,8 @@ internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
 
-/// The steps of a rollout and their order. The operator sees this value, and the same value is then
-/// executed.
+/// The steps of a rollout and their order. A step is the change to one node, and a wave is a set of nodes that change
+/// together. The operator sees this value, and the same value is then executed.
 public struct DeploymentPlan: Sendable {
   /// An after-rollout task of a service, and the node that runs it.
   struct FinalTask {
@@ -118,8 +118,8 @@ public struct DeploymentPlan: Sendable {
         && (previousRollout?.isComplete == false || !steps.values.contains { $0.action == .secrets })
   }
 
-  /// Returns the tasks that a node runs before it gets another release, or before a step that they name. A
-  /// service that is down has nothing to save, and a node without a release lacks the programs.
+  /// Returns the before-update tasks that are due for a new release, or for an event that they name, such as a reboot.
+  /// A service that is down has nothing to save, and a node without a release lacks the programs.
   func tasks(before step: DeploymentStep) -> [NodeTask] {
     guard step.answer?.isUnmanaged != true else { return [] }
     let isUpdate = step.action == .install && step.currentRelease?.digest != step.targetDigest
@@ -169,7 +169,7 @@ public struct DeploymentPlan: Sendable {
     return (keyHandover.linesBeforeSteps, keyHandover.linesAfterSteps + deletions)
   }
 
-  /// Returns the names of the services that the step first tests with a trial instance.
+  /// Returns the names of the services whose new release the step first tests in a temporary second instance.
   func trialServices(of step: DeploymentStep) -> [String] {
     TrialInstance.instances(for: step, options: options).map(\.service.name.value.description)
   }

@@ -123,8 +123,7 @@ struct FactGatherer {
     return snapshot
   }
 
-  /// Queries the nodes that could not read their state again, with the installer that the rollout would
-  /// bring.
+  /// Queries the nodes whose installer or release (`part`) is damaged again, with this machine's copy of the installer.
   ///
   /// A damaged release then counts as absent, and its units as those of a host that was set up by hand.
   private mutating func queryWithSpareInstaller(
@@ -141,7 +140,7 @@ struct FactGatherer {
     snapshot.merge(await FleetSnapshot(querying: indices.map { facts.nodes[$0] }, shell: fleet.shell))
   }
 
-  /// Adds the unselected nodes that a moving service or a new address concerns to the extended snapshot.
+  /// Queries the unselected nodes that a moving service or a new address concerns, and adds the answers to `facts`.
   private mutating func queryNodesAffectedByMoves() async {
     let unqueriedNodes = fleet.nodes.filter { node in
       facts.extendedSnapshot?.answers[node.name] == nil && !options.excludedNodes.contains(node.name)

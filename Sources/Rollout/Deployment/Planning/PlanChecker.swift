@@ -81,7 +81,7 @@ struct PlanChecker {
         help: "move a service to another node, or name the nodes that should change first"))
   }
 
-  /// Reports an outdated checkout, except for nodes that already refuse the release's sequence.
+  /// Reports an outdated git checkout, except for nodes that already refuse the release for its sequence number.
   private func checkCheckout(after sequenceFindings: Report) -> Report {
     let refusedSteps = plan.orderedSteps.filter { step in
       step.bundlePreview?.refusals.contains { $0.rule == .floor } == true

@@ -96,8 +96,8 @@ struct TaskScheduler {
 
   // MARK: Early services
 
-  /// Adds to `earlyServices` the required services that do not run yet, if a before-rollout task needs them,
-  /// or if they are packages or containers that a final task sets up.
+  /// Schedules required services that do not run yet to start before their node's tasks, if a before-rollout task needs
+  /// them, or if they are packages or containers that an after-rollout task sets up.
   private mutating func markNewRequirementsAsEarly() {
     for node in installSteps.map(\.node) {
       let migratingServices = initialTasks.filter { $0.node.name == node.name }.map(\.service.name)
@@ -113,8 +113,8 @@ struct TaskScheduler {
     }
   }
 
-  /// Adds to `earlyServices` and `servicesReceivingSecrets` the required services that get new secrets from a
-  /// final task that is due.
+  /// Schedules required services to start before their node's tasks if an after-rollout task gives them new secrets,
+  /// such as a database's password.
   private mutating func markRequirementsWithNewSecretsAsEarly() {
     for node in steps.map(\.node) {
       let requirements = node.services.flatMap { requirementsWithNewSecrets(of: $0, on: node) }
@@ -193,8 +193,7 @@ struct TaskScheduler {
     return PlannedTask(task: initialTask.task, node: node, timing: .before(Set(serviceNodes.map(\.name))))
   }
 
-  /// Returns the timing of a task that waits for a node's early services and for the units that its restores
-  /// need.
+  /// Returns the timing of a task that runs once a node has started the units that its tasks and restores need.
   private func timingDuringSwitch(of node: FleetNode) -> PlannedTask.Timing {
     let earlyUnits = earlyServices[node.name, default: []].flatMap(\.units)
     return .duringSwitch(afterUnits: Set(earlyUnits + unitsNeededForRestore(on: node)).sorted())

@@ -31,8 +31,7 @@ struct PreviousRollout: Sendable {
     if isResuming { try requireResumableRecord(in: directory) }
   }
 
-  /// Discards the record if another checkout has changed its nodes since. Throws instead if it is being
-  /// resumed.
+  /// Forgets the last rollout if another checkout has changed its nodes since. Throws instead if it is being resumed.
   mutating func discardIfOutdated(snapshot: FleetSnapshot, checkout: Checkout) throws {
     guard let change = record?.laterChange(in: snapshot, checkout: checkout) else { return }
     guard !isResuming else {

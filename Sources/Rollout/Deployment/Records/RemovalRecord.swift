@@ -52,8 +52,8 @@ struct RemovalRecord: Sendable {
     }
   }
 
-  /// Returns the removals that running releases still count. There are none once all nodes run a later
-  /// release, which another checkout may have deployed.
+  /// Returns the quorum groups in which running releases still count each removed node as a voter. There are none once
+  /// all nodes run a later release, which another checkout may have deployed.
   func groups(stillCountedIn snapshot: FleetSnapshot?) -> [Name: [Name]] {
     guard let snapshot, let sequenceAtRemoval else { return groups }
     let sequences = snapshot.answers.keys.compactMap { snapshot[$0]?.status?.release?.sequence }
@@ -65,7 +65,7 @@ struct RemovalRecord: Sendable {
     try write(groups.merging([node: votingGroups]) { Set($0 + $1).sorted() })
   }
 
-  /// Empties the stored record.
+  /// Empties the file that lists the removed nodes.
   func clear() throws {
     if !groups.isEmpty { try write([:]) }
   }

@@ -34,8 +34,8 @@ final class RunName: Sendable {
       + String(UInt32.random(in: Self.suffixRange), radix: 16)
   }
 
-  /// Stores the name in this process's file. If two processes inherit the same file, only one can rename it,
-  /// and the other throws.
+  /// Stores the run's name in this process's `lease-PID` file. If two processes inherit a dead run's file, only one can
+  /// rename it, and the other throws.
   func claim() throws(HostError) {
     if let abandonedPath = inheritedPath.withLock({ $0.take() }) {
       try HostFile.rename(abandonedPath, to: path)
@@ -45,7 +45,7 @@ final class RunName: Sendable {
     }
   }
 
-  /// Removes this process's file, ignoring errors. Call it once no node has a lease under this name.
+  /// Removes this process's `lease-PID` file, ignoring errors. Call it once no node is locked under this run's name.
   func removeFile() { try? HostFile.removeTree(path) }
 
   /// Returns the path of a file whose process has died, and whose stored name starts with the prefix.

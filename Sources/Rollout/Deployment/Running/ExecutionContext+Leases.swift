@@ -11,7 +11,7 @@ extension ExecutionContext {
     return 2 * min(timeout, Self.maxLeaseSeconds / 2)
   }
 
-  /// Takes or renews the lease of a node. Returns an error if another run holds it.
+  /// Takes or renews the expiring lock that keeps other runs off a node. Returns an error if another run holds it.
   func renewLease(on node: FleetNode) async throws(ConnectionFailure) -> Report {
     leaseFindings(for: try await shell.run(leaseCommand(for: node), on: node.host), on: node)
   }

@@ -35,7 +35,7 @@ struct LeaderHandover: Sendable {
     return lastPeerIndex.map { $0 + 1 }
   }
 
-  /// Hands over each service that the step's node leads and that the step interrupts. Returns the first error.
+  /// Makes another node the leader of each service that this node leads and the step interrupts. Stops at an error.
   ///
   /// - Parameter pendingNodes: The nodes that have yet to change, and are the last choice for a successor.
   func handOverServices(before step: DeploymentStep, pendingNodes: Set<Name>) async -> Report {

@@ -5,8 +5,8 @@ internal import NodeConnections
 internal import RolloutPlanning
 internal import SecretStore
 
-/// The leases of a run: on the nodes that change, and on the other voters of their groups. Without those, two operators
-/// who each update one node could stop two voters at once.
+/// The leases of a run: expiring locks on the nodes that change, and on the other voters of their quorum groups.
+/// Without the latter, two operators who each update one node could stop two voters at once.
 struct Leases: Sendable {
   private let nodes: [FleetNode]
   private let snapshot: FleetSnapshot
@@ -68,7 +68,7 @@ struct Leases: Sendable {
     }
   }
 
-  /// Installs the node's prerequisites, takes its lease, and checks that it has not changed since the plan.
+  /// Gives the node the installer and keys that it lacks, locks it, and checks that it is unchanged since the plan.
   private func acquireLease(on node: FleetNode, context: ExecutionContext) async throws(ConnectionFailure)
     -> Report
   {

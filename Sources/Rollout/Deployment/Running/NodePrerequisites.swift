@@ -26,8 +26,8 @@ struct NodePrerequisites: Sendable {
   /// Identifiers of the release keys that `secrets rekey` has replaced.
   let previousKeyIDs: Set<String>
 
-  /// Reads the prerequisites of each node, or returns the error. The installer of an architecture is read
-  /// once.
+  /// Reads the installer and the public release keys for each node, or returns the error. The installer of an
+  /// architecture is read once.
   static func load(for nodes: [FleetNode], store: SecretFolder) -> [Name: Result<Self, any Error>] {
     var byArchitecture: [Architecture?: Result<Self, any Error>] = [:]
     return nodes.reduce(into: [:]) { prerequisites, node in
@@ -58,7 +58,7 @@ struct NodePrerequisites: Sendable {
     installerDigest = SHA256.digest(of: installer).description
   }
 
-  /// Returns whether the node gets this installer.
+  /// Returns whether the node's installer must be replaced with the one that comes with this tool.
   ///
   /// A newer installer stays: it reads what earlier versions build, and this one may not read what it has
   /// installed. One that fails where this one does not is always replaced.
@@ -68,7 +68,7 @@ struct NodePrerequisites: Sendable {
     return answer.installer != installerDigest && !hasNewerInstaller
   }
 
-  /// Copies the installer and the initial files to the node, as far as it needs them.
+  /// Copies the installer, the public release keys and the node's name to the node, as far as it needs them.
   func install(on node: FleetNode, answer: NodeAnswer, context: ExecutionContext)
     async throws(ConnectionFailure) -> Report
   {

@@ -50,7 +50,8 @@ struct RolloutExecutor {
     }
   }
 
-  /// Has the nodes keep a copy of every value that the run replaces, and only then writes restored values to the store.
+  /// Has the nodes keep a copy of each secret that the run replaces, and only then writes the values that `secrets
+  /// restore` brings back to the secret store.
   private func backUpSecrets() async throws(PhaseFailure) {
     let report = await rollout.forEachUpdate(of: rollout.nodes) { update throws(ConnectionFailure) in
       try await update.secretDelivery.backUpSecrets(context: update.context)
@@ -63,7 +64,7 @@ struct RolloutExecutor {
     }
   }
 
-  /// Updates one wave after the other.
+  /// Updates one wave (a set of nodes that change together) after the other, and stops at the first that fails.
   private mutating func updateWaves() async throws(PhaseFailure) {
     for index in waves.indices {
       await postponeLeaders(at: index)
@@ -73,7 +74,7 @@ struct RolloutExecutor {
     }
   }
 
-  /// Moves the wave at `index` behind its peers if one of its nodes leads a service. A wave is moved at most once.
+  /// Moves the wave at `index` behind a service's other nodes if it has that service's leader. It moves at most once.
   private mutating func postponeLeaders(at index: Int) async {
     let handover = LeaderHandover(plan: rollout.plan, context: rollout.context)
     while !postponedWaves.contains(waves[index].nodes),

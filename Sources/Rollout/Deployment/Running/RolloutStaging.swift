@@ -15,7 +15,7 @@ struct RolloutStaging: Sendable {
 
   private var plan: DeploymentPlan { rollout.plan }
 
-  /// Stages all releases that are not deferred, and notes on every node which units are already failing.
+  /// Copies the releases to the nodes, except large ones that can wait, and notes which units are already failing.
   func stageBeforeFirstWave() async -> Report {
     let deferredNodes = deferredNodes
     let firstNode =
@@ -33,7 +33,7 @@ struct RolloutStaging: Sendable {
     }
   }
 
-  /// Stages the deferred releases. No further copy begins after a cancellation or Ctrl-C.
+  /// Copies the large releases that `stageBeforeFirstWave()` skips. No copy begins after a cancellation or Ctrl-C.
   func stageDeferredNodes() async -> Report {
     let deferredNodes = deferredNodes
     let nodes = rollout.nodes.filter { deferredNodes.contains($0.name) }

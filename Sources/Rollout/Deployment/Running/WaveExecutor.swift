@@ -5,7 +5,7 @@ internal import Host
 internal import NodeConnections
 internal import RolloutPlanning
 
-/// Runs the phases of one wave of nodes, in the order that `PhaseSequence` gives.
+/// Runs the phases of one wave (a set of nodes that change together), in the order that `PhaseSequence` gives.
 ///
 /// After Ctrl-C, the phases before `awaitQuorum` start no new work on the wave's nodes, and that phase stops the
 /// rollout. A switch that has begun is finished.
@@ -89,7 +89,7 @@ struct WaveExecutor {
     if waves.count > 1 { context.progress.log("step \(index + 1) of \(waves.count): \(wave.nodes.abridged)") }
   }
 
-  /// Starts copying the deferred releases of later waves, if this is the first wave.
+  /// Starts copying large releases to the nodes that change later, if this is the first wave.
   private mutating func startBackgroundStaging() {
     guard index == 0 else { return }
     let staging = RolloutStaging(rollout: rollout)
@@ -149,7 +149,7 @@ struct WaveExecutor {
     }
   }
 
-  /// Switches all nodes of the wave concurrently.
+  /// Activates the next release, or applies the other planned change, on all nodes of the wave concurrently.
   private func switchNodes() async throws(PhaseFailure) {
     let acknowledgement = Task { await acknowledgeInterruption() }
     let report = await rollout.forEachUpdate(of: nodes, maxConcurrent: Self.maxConcurrentSwitches) {
@@ -187,7 +187,7 @@ struct WaveExecutor {
     }
   }
 
-  /// Runs the after-update tasks of every node that owes them, even if those of another node fail.
+  /// Runs the after-update tasks of each node whose update has begun, even if those of another node fail.
   private func runAfterUpdateTasks() async throws(PhaseFailure) {
     var report = Report()
     for tasks in startedTasks {
@@ -196,7 +196,7 @@ struct WaveExecutor {
     try findings.require(report)
   }
 
-  /// Waits for the background copies. If the wave has failed, it cancels them and ignores their findings.
+  /// Waits until later nodes have their releases. If the wave has failed, it cancels the copies and ignores errors.
   private func finishBackgroundStaging() async throws(PhaseFailure) {
     guard let backgroundStaging else { return }
     if findings.report.hasErrors {

@@ -138,8 +138,8 @@ struct NodeSecretReader: Sendable {
     return entries.compactMapValues { $0.generation == lastGeneration ? $0.previous : $0.value }
   }
 
-  /// Downloads the values that `selectMarks` selects from each node that has them. Throws if one does not
-  /// arrive intact.
+  /// Downloads the secret values whose salted digests `selectMarks` returns, and lists the nodes that have each value.
+  /// Throws if one does not arrive intact.
   private func fetchCandidates(
     selecting selectMarks: (Source) -> [SecretFile: SecretHistory.Mark]
   ) async throws -> Candidates {

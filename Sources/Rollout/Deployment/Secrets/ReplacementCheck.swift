@@ -26,7 +26,7 @@ struct ReplacementCheck {
   let plan: DeploymentPlan
   let suggestions: CommandSuggestions
 
-  /// Reports each replacement that the operator has not allowed, and warns of each unneeded `--replace-key`.
+  /// Reports each secret whose replacement needs `--replace-key` and lacks it, and warns if the option is unneeded.
   ///
   /// - Parameters:
   ///   - deliveries: The deliveries of the plan.

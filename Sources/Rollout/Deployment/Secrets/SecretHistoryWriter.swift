@@ -9,7 +9,7 @@ struct SecretHistoryWriter {
   let answer: NodeAnswer
   let context: ExecutionContext
 
-  /// Writes the history to the node, with a copy of each value that it runs. Does nothing if the node is up to date.
+  /// Writes the history to the node, which keeps a copy of each secret value in use. Does nothing if it is up to date.
   func write(_ history: SecretHistory, applying change: KeptSecrets.Change) async throws(ConnectionFailure)
     -> Report
   {

@@ -133,7 +133,7 @@ public struct StoreRecovery: Sendable {
     return store
   }
 
-  /// Adds the values that differ from the store's to the plan, with a cost if they replace a stored value.
+  /// Plans to write the values that differ from the secret store's, with a warning if they replace a stored value.
   private mutating func addRecoveredValues(
     _ values: NodeSecretReader.Values, of secret: Name, store: StoreContents
   ) {

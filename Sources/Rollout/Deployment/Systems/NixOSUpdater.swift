@@ -12,7 +12,7 @@ struct NixOSUpdater: NodeUpdater {
 
   let bytesToStage: Int = 0
 
-  /// Protects the system from garbage collection. Planning has already copied it to the node.
+  /// Protects the new NixOS system from Nix's garbage collection. Planning has already copied it to the node.
   func stage() async throws(ConnectionFailure) -> Outcome {
     try await shell.run(.nixos(["keep", step.targetDigest]), on: host)
   }

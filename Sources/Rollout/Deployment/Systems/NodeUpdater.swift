@@ -1,6 +1,6 @@
 internal import NodeConnections
 
-/// The remote commands that execute a step on one kind of system.
+/// The remote commands that change one node, either through `imagegen-install` or through NixOS.
 protocol NodeUpdater: Sendable {
   typealias Outcome = NodeShell.Outcome
 

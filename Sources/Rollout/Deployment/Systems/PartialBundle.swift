@@ -59,7 +59,7 @@ struct PartialBundle: Sendable {
     }
   }
 
-  /// Reads lists from the bundle, and returns the digests in them, sorted and without duplicates. Returns
+  /// Reads the file lists with these digests from the bundle, and returns the distinct digests in them, sorted. Returns
   /// `nil` if a list cannot be read, as when the bundle has been replaced.
   private func readDigests(
     listedIn lists: [SHA256Digest], members: BundleMembers, parse: ([UInt8]) throws -> [SHA256Digest]

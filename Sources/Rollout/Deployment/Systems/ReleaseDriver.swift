@@ -25,6 +25,6 @@ protocol ReleaseDriver: Sendable {
 }
 
 extension FleetNode {
-  /// The driver for the node's kind of system.
+  /// The driver for NixOS if the node runs that, and otherwise the driver for bundles.
   var driver: any ReleaseDriver { system.isWholeSystem ? NixOSDriver() : BundleDriver() }
 }
