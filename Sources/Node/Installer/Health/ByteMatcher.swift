@@ -49,7 +49,7 @@ enum ByteMatcher {
     }
   }
 
-  /// Returns a string, number or Boolean as a profile writes it, or `nil` for any other value.
+  /// Returns a JSON string, number or Boolean as unquoted text, or `nil` for any other value.
   private static func scalarText(of value: JSONValue) -> String? {
     switch value {
     case .string(let text): text

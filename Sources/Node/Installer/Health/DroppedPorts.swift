@@ -28,7 +28,7 @@ struct DroppedPorts {
     if ports.isEmpty { return nil }
   }
 
-  /// Throws if a unit of the new release listens on a dropped port, other than on a loopback address.
+  /// Throws if a unit of the new release listens, beyond loopback, on a port that the firewall stops closing.
   ///
   /// - Parameter exemptUnits: The units that may listen, because they still run as the previous release configured them.
   /// - Returns: The exempt units that do listen.

@@ -1,7 +1,7 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Polls the services of a release until they have all been ready for the steady period (`--steady`).
+/// Polls the services of a release until all have stayed ready for the *steady period*, the time of `--steady`.
 ///
 /// All times and durations are in milliseconds.
 struct ReadinessWatch {

@@ -37,7 +37,7 @@ struct DepartureJob {
     return status
   }
 
-  /// Prints what the departure would do, and throws if it could not begin.
+  /// Prints what `remove` or `eject` would do, and throws if it could not begin.
   private func printPlan() throws(InstallerError) {
     try Departure.requireNone(in: tree, except: kind)
     var plan = DeparturePlan()
@@ -51,7 +51,7 @@ struct DepartureJob {
     for line in plan.lines { console.printResult(line) }
   }
 
-  /// Returns the active release, if any, and throws if the node cannot do without the installer yet.
+  /// Returns the active release, if any, and throws if `remove` or `eject` cannot run yet.
   private func loadDepartingRelease() throws(InstallerError) -> InstalledRelease? {
     try context.releases.requireNoPendingConfirmation()
     guard let release = try context.releases.loadActive() else { return nil }
@@ -70,7 +70,7 @@ struct DepartureJob {
     }
   }
 
-  /// Begins or resumes the departure, and returns the exit status. It ends even if a unit does not start afterwards.
+  /// Begins or resumes `remove` or `eject`, and returns the exit status. It ends even if a unit fails to start.
   private func leaveHost() throws(InstallerError) -> ExitCode {
     let release = try loadDepartingRelease()
     let interrupted = try Departure.load(from: tree)
@@ -92,7 +92,7 @@ struct DepartureJob {
     return .unhealthy
   }
 
-  /// Moves the files that were written into the trees of any release into the given one, or onto the host for `nil`.
+  /// Moves the files that were added to any release's directories into the given release, or onto the host for `nil`.
   private func moveWrittenFiles(into release: InstalledRelease?) throws(InstallerError) {
     let move = WrittenFileMove(in: tree, to: release)
     try move.moveFiles()

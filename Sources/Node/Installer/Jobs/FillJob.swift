@@ -7,7 +7,7 @@ struct FillJob {
   /// The absolute paths of the files.
   let paths: [String]
 
-  /// Renders the files, and throws if the active release has no recipe for one of them.
+  /// Writes the files at `paths` from their templates and secrets. Throws if the active release lacks a template.
   func run() throws(InstallerError) {
     let release = try context.releases.requireActive()
     let renderedPaths = release.manifest.host.madeFiles.map { "/" + $0 }

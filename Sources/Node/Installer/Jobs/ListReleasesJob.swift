@@ -60,7 +60,8 @@ struct ListReleasesJob {
     return entry
   }
 
-  /// Reads the entries of `keep` from a release's recipes, because manifests of earlier versions do not have them.
+  /// Returns which lines of a release's rendered files its daemons manage (`keep`).
+  /// It reads the files' templates, because manifests of earlier versions do not have these entries.
   private func readKeptLines(of release: InstalledRelease) throws(InstallerError) -> [KeptLines] {
     var keptLines: [KeptLines] = []
     for path in release.manifest.host.madeFiles {

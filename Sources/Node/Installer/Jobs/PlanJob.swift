@@ -37,7 +37,7 @@ struct PlanJob {
     console.printResult(plan.json)
   }
 
-  /// Returns the sorted digests of the contents that a partial bundle has to include. For a tree, that is its index.
+  /// Returns the sorted digests of the files that the node lacks. A shipped directory counts as its index file.
   private func findMissingBlobs(of manifest: BundleManifest) throws(InstallerError) -> [String] {
     let keptBlobs = try context.releases.loadKeptBlobs()
     let missing = manifest.files.filter { file in

@@ -44,7 +44,7 @@ struct RestoreJob {
     }
   }
 
-  /// Returns the release that the data is for: the staged one, or else the active one.
+  /// Returns the release that restored data is for: the staged one, or else the active one.
   private func loadWaitingRelease() throws(InstallerError) -> InstalledRelease {
     if let staged = try InstalledRelease.load(at: NodePaths.staged, in: tree) { return staged }
     if let active = try context.releases.loadActive() { return active }

@@ -124,7 +124,7 @@ struct RollbackJob {
     return (copy.release, copy)
   }
 
-  /// Overwrites a release's secrets and its list of kept releases, when the disk has no room for a copy.
+  /// Overwrites a release's secrets and list of kept releases, and reloads it. This avoids a copy on a full disk.
   private func updateInPlace(
     _ release: InstalledRelease, newSecrets: [String: [UInt8]], earlierIDs: [String]
   ) throws(InstallerError) -> InstalledRelease {

@@ -19,7 +19,7 @@ struct VerifyJob {
     }
   }
 
-  /// Throws if a partial bundle leaves out a file of a tree that the node does not have.
+  /// Throws if a file of a shipped directory is neither in a partial bundle nor on the node.
   private func requireOmittedTreeFiles(of bundle: OpenBundle) throws(InstallerError) {
     for tree in bundle.manifest.trees {
       var omitted: Set<SHA256Digest> = []

@@ -6,7 +6,7 @@ struct ExclusiveAccess {
   let context: InstallerContext
   /// Whether the work may run although another rollout holds the node's lease.
   var ignoresLease: Bool = false
-  /// The departure that the work begins or finishes.
+  /// The `remove` or `eject` that the work begins or finishes.
   var departure: DeparturePlan.Kind?
 
   private var tree: NodeTree { context.tree }

@@ -51,7 +51,7 @@ struct InstallerLock {
     return result < 0 ? .unknown : .interrupted
   }
 
-  /// Returns whether a run has left unsettled units, or an open transaction that is not just awaiting its confirmation.
+  /// Returns whether a run has left units to stop, start or reload, or an open transaction that awaits no `confirm`.
   private func hasUnfinishedWork() throws(InstallerError) -> Bool {
     let hasOpenTransaction = try tree.status(NodePaths.transactionLog) != nil
     let hasUnsettledUnits = try tree.status(NodePaths.unsettledUnits) != nil

@@ -61,7 +61,7 @@ struct InstallPlanner {
     plan.bytes = bundle.manifest.files.reduce(0) { $0 + ($1.tree?.bytes ?? $1.size) }
   }
 
-  /// Lists a directory that becomes a tree, or stops being one, as changed instead of as added and removed.
+  /// Lists a directory as changed, not added and removed, if one release ships it whole and the other file by file.
   private func mergeConvertedDirectories(in plan: inout ReleasePlan) {
     for tree in bundle.manifest.trees + (active?.manifest.trees ?? []) {
       let becomesTree = plan.added.contains(tree.path) && plan.removed.contains(where: tree.encloses)
@@ -116,7 +116,7 @@ struct InstallPlanner {
 }
 
 extension BundleManifest {
-  /// Returns the path that the profile gives a file. A recipe stands for the file that is rendered from it.
+  /// Returns the path at which a file is installed. For a template, that is the path of the rendered file.
   fileprivate func profilePath(of file: File) -> String {
     host.madeFiles.first { FileRecipe.path(of: $0) == file.path } ?? file.path
   }

@@ -72,7 +72,7 @@ struct DynamicLoader {
     }
   }
 
-  /// Returns the absolute path for an entry of a search path, with `$ORIGIN`, `$LIB` and `$PLATFORM` replaced.
+  /// Returns the absolute path for a library search directory, with `$ORIGIN`, `$LIB` and `$PLATFORM` replaced.
   func expand(_ entry: String, for object: Object) -> String {
     let values = [
       ("ORIGIN", object.origin), ("LIB", system.libraryDirectory), ("PLATFORM", system.architecture),

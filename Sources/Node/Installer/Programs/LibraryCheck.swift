@@ -99,6 +99,6 @@ struct LibraryCheck {
     return Finding(error: error, severity: mayHaveOtherPath && isShipped ? .warning : severity)
   }
 
-  /// Returns the absolute path to show in a message. A file of the release is shown at its path in the profile.
+  /// Returns the absolute path for a message. A release's file is shown where it is installed, such as /opt/app/run.
   private func displayPath(for path: String) -> String { "/" + (trust.files.profilePath(of: path) ?? path) }
 }

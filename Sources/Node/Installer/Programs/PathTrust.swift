@@ -25,12 +25,12 @@ struct PathTrust {
     !entry.isEmpty && !["/", "$ORIGIN", "${ORIGIN}"].contains { entry.hasPrefix($0) }
   }
 
-  /// Returns why an entry of a search path is unsafe, or `nil` if it is safe.
+  /// Returns how other users could plant code through an entry of a search path, or `nil` if they cannot.
   func risk(ofSearchEntry entry: String, expandedTo path: String) throws(InstallerError) -> String? {
     Self.isRelative(entry) ? "that depends on the directory in which it is started" : try risk(at: path)
   }
 
-  /// Returns why an absolute path is unsafe, or `nil` if it is safe. The path need not exist.
+  /// Returns how other users could plant code at an absolute path, or `nil` if they cannot. It need not exist.
   func risk(at path: String) throws(InstallerError) -> String? {
     let location = try files.locate(path)
     if Self.isTemporary(path) || Self.isTemporary("/" + location.path) {

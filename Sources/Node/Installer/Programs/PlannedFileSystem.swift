@@ -29,7 +29,7 @@ final class PlannedFileSystem {
 
   private let tree: NodeTree
   private let bundle: OpenBundle
-  /// The directory that will hold the release's files. The paths of the profile are links into it.
+  /// The directory that will hold the release's files. Their installed paths are links into it.
   private let releaseDirectory: String
   private let trees: [BundleManifest.File]
   private var plannedEntries: [String: Entry] = [:]
@@ -49,7 +49,7 @@ final class PlannedFileSystem {
     }
   }
 
-  /// Returns the path that the profile gives a file of the release, or `nil` for a file of the host.
+  /// Returns the installed path of a file in the release's directory, such as `opt/app/run`, or `nil` for any other.
   func profilePath(of path: String) -> String? {
     path.removingPrefix(releaseDirectory + "/")
   }

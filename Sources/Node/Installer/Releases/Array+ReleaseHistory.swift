@@ -11,7 +11,7 @@ extension [InstalledRelease] {
     return Array(filter { seenContents.insert($0.manifest.content).inserted }.prefix(KeptRelease.limit))
   }
 
-  /// Returns the one-way tasks that have run for any later release, even if the active one has dropped them.
+  /// Returns the irreversible tasks that have run for any later release, even if the active one has dropped them.
   func oneWayTasks(since release: InstalledRelease) -> [String] {
     let later = filter { $0.manifest.sequence > release.manifest.sequence }
     return Set(later.flatMap { $0.manifest.oneWayTasks(since: release.manifest) }).sorted()

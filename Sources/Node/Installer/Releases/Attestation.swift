@@ -52,7 +52,7 @@ struct Attestation {
 
   /// Returns the sorted installed paths at which the node differs from the release.
   ///
-  /// A difference inside a tree is reported as the tree's path, because units read a tree as a whole.
+  /// A difference in a directory that is shipped whole is reported as that directory, as units read it as a whole.
   func findEditedPaths() throws(InstallerError) -> [String] {
     let differingPaths = try findDifferences().map { $0.path }
     guard !differingPaths.isEmpty else { return [] }
@@ -92,7 +92,7 @@ struct Attestation {
     return reasons
   }
 
-  /// Returns the differences between the manifest and the stored files, including those of its trees.
+  /// Returns the differences between the manifest and the stored files, including those in shipped directories.
   private func findFileDifferences(accounts: Accounts) throws(InstallerError) -> [Difference] {
     var differences: [Difference] = []
     for file in release.manifest.files {

@@ -29,13 +29,13 @@ extension InstalledRelease {
     try tree.read(NodePaths.stored(path, in: id), limit: SecretDirectory.fileSizeLimit)
   }
 
-  /// Returns the recipe of a rendered file, or `nil` if it is missing or invalid.
+  /// Returns the template from which the file at a path is rendered, or `nil` if it is missing or invalid.
   func readRecipe(for path: String, in tree: NodeTree) throws(InstallerError) -> FileRecipe? {
     let bytes = try tree.read(NodePaths.stored(FileRecipe.path(of: path), in: id), limit: FileRecipe.limit)
     return bytes.flatMap { FileRecipe(reading: $0) }
   }
 
-  /// Returns a reader for the stored file lists of its trees.
+  /// Returns a reader for the file lists of the directories that the release ships whole.
   func trees(in tree: NodeTree) -> OpenTrees {
     OpenTrees { [id] digest throws(InstallerError) in
       try tree.read(NodePaths.list(digest, in: id), limit: TreeList.indexLimit)
@@ -62,7 +62,7 @@ extension InstalledRelease {
 }
 
 extension BundleManifest {
-  /// Returns the paths that get a link: the given ones of its trees, and those of the files that are not behind them.
+  /// Returns all paths that get a symbolic link: `treeLinks`, and each single file that is not below one of them.
   func linkedPaths(beside treeLinks: [String]) -> [String] {
     let paths = files.filter { $0.tree == nil }.map { $0.path }
     guard !treeLinks.isEmpty else { return paths }

@@ -3,7 +3,9 @@ internal import Digests
 internal import Encodings
 internal import InstallerCalls
 
-/// A release on the node, as its set describes it. It is a class, as copies of a manifest would be a tenth of the program.
+/// A release on the node, as its *set* describes it: its metadata directory, /etc/imagegen/sets/ID.
+///
+/// It is a class, as copies of a manifest would be a tenth of the program.
 final class InstalledRelease {
   /// The fewest digits of a digest that name a release on the command line.
   static let shortIDLength: Int = 12
@@ -99,14 +101,14 @@ final class InstalledRelease {
 
   // MARK: Loading
 
-  /// Returns the ID of the release that a pointer leads to, or `nil` if there is no such pointer.
+  /// Returns the ID of the release that a link such as /etc/imagegen/current leads to, or `nil` if there is none.
   static func readID(at pointer: String, in tree: NodeTree) throws(InstallerError) -> String? {
     let prefix = "sets/"
     guard let target = try tree.link(pointer), target.hasPrefix(prefix) else { return nil }
     return String(target.dropFirst(prefix.utf8.count))
   }
 
-  /// Loads the release that a pointer leads to. Returns `nil` if it is missing or damaged.
+  /// Loads the release that a link such as /etc/imagegen/current leads to. Returns `nil` if it is missing or damaged.
   static func load(at pointer: String, in tree: NodeTree) throws(InstallerError) -> InstalledRelease? {
     guard let id = try readID(at: pointer, in: tree) else { return nil }
     return try InstalledRelease(id: id, in: tree)
@@ -127,7 +129,7 @@ final class InstalledRelease {
     try tree.readLines(in: NodePaths.set(id) + "/earlier") ?? []
   }
 
-  /// Returns the release as it is on the disk after a change to its set.
+  /// Reads the release from the disk again, after a change to its metadata.
   func reloaded(from tree: NodeTree) throws(InstallerError) -> InstalledRelease {
     guard let release = try InstalledRelease(id: id, in: tree) else {
       throw InstallerError(failedTo: "read", path: NodePaths.set(id), errno: .missing)

@@ -39,7 +39,7 @@ struct KeptBlobs {
     return nil
   }
 
-  /// Returns the path and content of a tree's file list, or `nil` if no release has an intact copy.
+  /// Returns the path and content of a shipped directory's file list, or `nil` if no release has an intact copy.
   func findList(withDigest digest: SHA256Digest) -> (path: String, bytes: [UInt8])? {
     for release in releases where !release.manifest.trees.isEmpty {
       let path = NodePaths.list(digest, in: release.id)
@@ -90,7 +90,7 @@ struct KeptBlobs {
     return copies
   }
 
-  /// Returns the stored path of an intact copy of a tree's file, and throws if there is none.
+  /// Returns the path of an intact file with this content in any kept release, and throws if there is none.
   ///
   /// It tries the given path in each release first, because most files do not move.
   func requireCopy(of content: TreeList.Content, expectedAt path: String) throws(InstallerError) -> String {

@@ -17,7 +17,7 @@ struct OverwrittenLines {
 
   let tree: NodeTree
 
-  /// Returns the files of a manifest whose `keep` has at least one of the entries.
+  /// Returns the files in which a daemon manages (`keep`) the lines that begin with one of the entries.
   static func files(of manifest: BundleManifest, keepingAnyOf entries: [String]) -> [KeptLines] {
     manifest.host.keptLines.filter { $0.beginnings.contains(where: entries.contains) }
   }

@@ -1,7 +1,7 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Writes the files of a release that are rendered on the node from a `FileRecipe` and secrets.
+/// Writes the files of a release that are rendered on the node from secrets and a template, their *recipe*.
 struct RenderedFiles {
   let tree: NodeTree
   let release: InstalledRelease

@@ -56,7 +56,7 @@ final class IncomingBundle {
 
   // MARK: Content
 
-  /// Gives a partial bundle the files and tree lists that it leaves out, from the node's releases.
+  /// Gives a partial bundle the files and directory listings that it leaves out, from the node's releases.
   func supplyOmittedContent() throws(InstallerError) {
     guard options.isPartial else { return }
     let keptBlobs = try context.releases.loadKeptBlobs()

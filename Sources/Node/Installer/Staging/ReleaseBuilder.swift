@@ -55,7 +55,7 @@ struct ReleaseBuilder {
     return texts
   }
 
-  /// Returns the paths at which links will show the bundle's trees.
+  /// Returns the paths that need symbolic links into the directories that the bundle ships whole.
   private func findTreeLinks() throws(InstallerError) -> [String] {
     guard !bundle.manifest.trees.isEmpty else { return [] }
     let texts = try incoming.readDirectoryDeclarations()
@@ -63,7 +63,7 @@ struct ReleaseBuilder {
     return try TreeLinks.findPaths(for: bundle, in: tree, replacing: active) { texts[$0] }
   }
 
-  /// Returns the links that enable the release's existing units and the units that its packages had enabled.
+  /// Returns the targets, by path, of the links that enable the distribution's units for the release and its packages.
   ///
   /// A link that the host has made itself remains the host's.
   private func findDistributionLinks() throws(InstallerError) -> [String: String] {
@@ -101,7 +101,7 @@ struct ReleaseBuilder {
     return files
   }
 
-  /// Returns the packages whose upgrade may restart one of the release's existing units.
+  /// Returns the packages whose upgrade may restart a unit that the release uses but does not ship.
   private func findPackagesOfExistingUnits() throws(InstallerError) -> [String] {
     let units = bundle.manifest.units
       .filter { $0.isExisting && HostChanges.awaitsUpgrade($0.name) }

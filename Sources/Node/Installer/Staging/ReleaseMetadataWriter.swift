@@ -11,7 +11,7 @@ struct ReleaseMetadataWriter {
 
   private var setDirectory: String { NodePaths.stagingSet(release.id) }
 
-  /// Writes the signed manifest, the release's records and generated files, and the link from its set to its files.
+  /// Writes the signed manifest, the release's records and generated files, and the link to its files in /var/lib.
   func run() throws(InstallerError) {
     let manifest: [UInt8]
     let signatures: [UInt8]
@@ -35,7 +35,7 @@ struct ReleaseMetadataWriter {
     try tree.makeLink("/" + NodePaths.release(release.id) + "/files", at: setDirectory + "/files")
   }
 
-  /// Reads a file from the set of an installed release, and throws if it is missing.
+  /// Reads a file from an installed release's metadata directory, and throws if it is missing.
   private func readSetFile(named name: String, of original: InstalledRelease) throws(InstallerError)
     -> [UInt8]
   {
@@ -58,12 +58,12 @@ struct ReleaseMetadataWriter {
     try writeRecordUnlessEmpty(lines, named: "additions")
   }
 
-  /// Writes lines to a new file in the release's set, if there are any.
+  /// Writes lines to a new file in the release's metadata directory, if there are any.
   private func writeRecordUnlessEmpty(_ lines: [String], named name: String) throws(InstallerError) {
     if !lines.isEmpty { try writeRecord(lines, named: name) }
   }
 
-  /// Writes lines to a new file in the release's set.
+  /// Writes lines to a new file in the release's metadata directory.
   private func writeRecord(_ lines: [String], named name: String) throws(InstallerError) {
     let bytes = lines.flatMap { line -> [UInt8] in Array(line.utf8) + [ASCII.newline] }
     try tree.createFile(setDirectory + "/" + name, with: bytes, isDurable: false)

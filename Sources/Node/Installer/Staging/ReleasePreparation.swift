@@ -45,7 +45,7 @@ struct ReleasePreparation {
         checkStatus: verdict.status))
   }
 
-  /// Throws if a file with a recipe cannot be rendered with these secrets.
+  /// Throws if one of the bundle's file templates cannot be rendered with these secrets.
   private func requireRenderableFiles(with secrets: [StagedSecret]) throws(InstallerError) {
     try RenderedFiles.validate(bundle.manifest, secrets: secrets, in: tree) { file throws(InstallerError) in
       try bundle.text(of: file, limit: FileRecipe.limit)

@@ -37,7 +37,7 @@ struct Checkpoint {
     return cause
   }
 
-  /// Starts the units that were stopped for the switch, without waiting, and clears the record of unsettled units.
+  /// Starts the units that were stopped for the switch, without waiting, and clears the record of pending restarts.
   private func startStoppedUnits() {
     let unsettled = context.unsettledUnits
     if !unsettled.isEmpty { IdleUnits(context: context).startWithoutWaiting(among: unsettled.restarts) }

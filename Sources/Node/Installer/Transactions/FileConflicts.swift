@@ -1,7 +1,7 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Finds the files on the node that have to be renamed before a switch.
+/// Finds the files on the node that have to be renamed before a switch. A *foreign* file comes from no release.
 struct FileConflicts {
   let context: InstallerContext
   let old: InstalledRelease?
@@ -9,7 +9,8 @@ struct FileConflicts {
 
   private var tree: NodeTree { context.tree }
 
-  /// Returns the foreign files at the new release's paths. There are none unless a rule against them is skipped.
+  /// Returns the paths of the host's files and local edits that are in the new release's way.
+  /// There are none unless a rule against them is skipped.
   func findForeignFiles() throws(InstallerError) -> Set<String> {
     guard context.options.skips(.foreignFile) || context.options.skips(.edit) else { return [] }
     // The files of the active release are not foreign: they go with it.
@@ -39,9 +40,9 @@ struct FileConflicts {
     return foreign
   }
 
-  /// Returns the host's files that have come back since the target of a rollback last ran.
+  /// Returns the paths at which the host has got its own files back, and that a rollback's release needs again.
   ///
-  /// The operator had already agreed that this release sets them aside.
+  /// The operator had already agreed that this release renames them to `PATH.before-imagegen`.
   func findReturnedHostFiles() throws(InstallerError) -> [String] {
     let oldPaths = old?.paths ?? []
     let newPaths = new.paths
@@ -53,7 +54,7 @@ struct FileConflicts {
     return returned
   }
 
-  /// Returns the hidden name, by path, of each file that makes way without the operator's consent.
+  /// Returns the dot-file path, by original path, of each file that is renamed without the operator's consent.
   ///
   /// These are rendered files that the new release lacks, `ReplacedDirectories`, masks that the release repeats, and
   /// unchanged files of packages.

@@ -59,7 +59,7 @@ struct ObsoleteFiles {
     obsoletePaths = obsoleteLinks + oldRenderedFiles.filter { !newRenderedFiles.contains($0) } + hostDropIns
   }
 
-  /// Returns the paths that get a file of the host or of a package back, each with the current name of that file.
+  /// Returns the paths that get their original file of the host or a package back, each with the path of its backup.
   func findReturningFiles() throws(InstallerError) -> [(path: String, name: String)] {
     var files: [(path: String, name: String)] = []
     for path in obsoletePaths where newLinks[path] == nil && !newRenderedFiles.contains(path) {
@@ -68,7 +68,7 @@ struct ObsoleteFiles {
     return files
   }
 
-  /// Hides the obsolete links after a switch, and brings back the files that the old release had replaced.
+  /// Renames the links that only the old release has to dot files, and restores the files that they had replaced.
   ///
   /// Rendered files are parked before the switch, because later they could not be told from a package's returned file.
   func park() throws(InstallerError) {
@@ -86,7 +86,7 @@ struct ObsoleteFiles {
     }
   }
 
-  /// Undoes `park` before a rollback, and removes the rendered files that only the new release has.
+  /// Moves the old release's files back before a rollback, and removes the rendered files that only the new one has.
   func restore() throws(InstallerError) {
     let addedRenderedFiles = newRenderedFiles.filter { !oldRenderedFiles.contains($0) }
     try changeAndSync(addedRenderedFiles) { path throws(InstallerError) in
@@ -121,7 +121,7 @@ struct ObsoleteFiles {
     return try tree.find(String(target.dropFirst()))?.kind == .file
   }
 
-  /// Sets aside again the file that has returned to a path, and moves the old release's parked file back there.
+  /// Renames the host's file at a path to its backup name again, and moves the old release's file back there.
   private func restoreFile(at path: String) throws(InstallerError) {
     let parkedPath = Self.parkedPath(for: path)
     let isParked = try tree.status(parkedPath) != nil

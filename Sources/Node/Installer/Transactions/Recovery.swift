@@ -38,7 +38,7 @@ enum Recovery {
     }
   }
 
-  /// Ends the open transaction of a release that was confirmed. It uses the prepared pointers, so it needs no disk space.
+  /// Ends the open transaction of a confirmed release. It renames links that already exist, so it needs no disk space.
   static func finishConfirmedTransaction(in tree: NodeTree) throws(InstallerError) {
     guard let records = try TransactionLog(tree).readRecords(),
       let new = try InstalledRelease.load(at: NodePaths.current, in: tree)
@@ -56,7 +56,7 @@ enum Recovery {
     return try InstalledRelease(id: oldID, in: tree)
   }
 
-  /// Moves the files that services wrote into the old release's trees to the active release.
+  /// Moves the files that services wrote into the old release's directories to the active release.
   ///
   /// A run that was interrupted right after its switch has not done that yet, nor parked the obsolete links.
   private static func moveWrittenFiles(in tree: NodeTree) throws(InstallerError) {

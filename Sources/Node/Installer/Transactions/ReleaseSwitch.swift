@@ -28,8 +28,8 @@ final class ReleaseSwitch {
   ///
   /// - Parameters:
   ///   - stagesRelease: Whether the new release is deleted if the transaction is undone.
-  ///   - foreignFiles: The files that are set aside.
-  ///   - hiddenNames: The names that other files in the way get, by path.
+  ///   - foreignFiles: The host's files and local edits to rename to `PATH.before-imagegen`.
+  ///   - hiddenNames: The dot-file names, by path, for files of packages or the old release that are in the way.
   func begin(
     stagesRelease: Bool = true, settingAside foreignFiles: Set<String> = [],
     hiding hiddenNames: [String: String] = [:]
@@ -100,7 +100,7 @@ final class ReleaseSwitch {
     try transaction.finish(from: old, to: new, previousID: previousID)
   }
 
-  /// Copies the old release's trees whose file lists are damaged, so that files added there are not lost.
+  /// Backs up the old release's directories whose file lists are damaged, so that files added there are not lost.
   private func saveUnlistedTrees(isRollback: Bool) throws(InstallerError) {
     do throws(InstallerError) {
       try UnlistedTrees(context: context).save(borrowingListsFrom: new)
@@ -112,7 +112,7 @@ final class ReleaseSwitch {
     }
   }
 
-  /// Points `current` at the new release, and moves the files that were written into the old one's trees.
+  /// Points `current` at the new release, and moves there the files that were added to the old one's directories.
   private func commit(isRollback: Bool) throws(InstallerError) {
     guard let moveError = try transaction.commit(from: old, to: new) else { return }
     let message = "a file that was written beside a program cannot follow it: " + moveError.message

@@ -4,7 +4,7 @@ internal import InstallerCalls
 extension ReleaseTransaction {
   private static var temporaryFloorPath: String { NodePaths.sequenceFloor + NodePaths.temporarySuffix }
 
-  /// Returns the lowest sequence that may be installed, or 0 if none is recorded.
+  /// Returns the lowest sequence number that a release may have to be installed, or 0 if none is recorded.
   static func readSequenceFloor(in tree: NodeTree) throws(InstallerError) -> Int {
     let bytes = try tree.read(NodePaths.sequenceFloor, limit: 64) ?? []
     return Int(String(decoding: bytes.filter { $0 != ASCII.newline }, as: UTF8.self)) ?? 0

@@ -31,14 +31,14 @@ struct ReleaseTransaction {
 
   // MARK: Beginning
 
-  /// Plans the changes to the node, writes them durably to the log, and prepares the new pointers.
+  /// Plans the changes to the node, logs them durably, and prepares the links that become `current` and `previous`.
   ///
   /// - Parameters:
   ///   - old: The active release, if any.
   ///   - new: The release to switch to, which need not be written yet.
   ///   - stagesRelease: Whether the new release is deleted if the transaction is undone.
-  ///   - foreignFiles: The files that are set aside.
-  ///   - hiddenNames: The names that other files in the way get, by path.
+  ///   - foreignFiles: The host's files and local edits to rename to `PATH.before-imagegen`.
+  ///   - hiddenNames: The dot-file names, by path, for files of packages or the old release that are in the way.
   ///   - previousID: The release that the pointer `previous` names afterwards.
   mutating func begin(
     from old: InstalledRelease?, to new: InstalledRelease, stagesRelease: Bool,
@@ -61,7 +61,7 @@ struct ReleaseTransaction {
     }
   }
 
-  /// Returns an unused path to which a foreign file can be renamed, so that no earlier backup is overwritten.
+  /// Returns `PATH.before-imagegen`, with a number if that exists, so that no earlier backup is overwritten.
   static func findSetAsidePath(for path: String, in tree: NodeTree) throws(InstallerError) -> String {
     var candidate = path + setAsideSuffix
     var number = 2
@@ -72,7 +72,7 @@ struct ReleaseTransaction {
     return candidate
   }
 
-  /// Chooses a new name for each file that is in the way, and adds it to `renames`.
+  /// Adds each file in the way to `renames`, with its name in `hiddenNames` or else an unused backup name.
   private mutating func planRenames(
     settingAside foreignFiles: Set<String>, hiding hiddenNames: [String: String]
   ) throws(InstallerError) {
@@ -104,7 +104,7 @@ struct ReleaseTransaction {
     }
   }
 
-  /// Adds to `directoriesToCreate` the ancestors of the planned links that are missing or about to be hidden.
+  /// Adds to `directoriesToCreate` the ancestors of the planned links that are missing or about to be renamed.
   private mutating func planDirectories(hiding hiddenNames: [String: String]) throws(InstallerError) {
     let ancestors = Set(linksToCreate.flatMap { NodePaths.ancestors(of: $0.path) })
     for directory in ancestors.sorted() {
@@ -128,7 +128,7 @@ struct ReleaseTransaction {
 
   // MARK: Switching
 
-  /// Creates the new release's links, points `current` at it, and hides the old release's obsolete files.
+  /// Creates the new release's links, points `current` at it, and renames the obsolete links to dot files.
   ///
   /// The new release must be on the disk, because a recovery learns from it which links to remove.
   ///
@@ -176,7 +176,8 @@ struct ReleaseTransaction {
 
   // MARK: Finishing
 
-  /// Makes a switch final: removes obsolete files and releases, updates `previous` and the floor, and deletes the log.
+  /// Makes a switch final: removes obsolete files and releases, updates `previous` and the lowest installable
+  /// sequence number, and deletes the log.
   func finish(
     from old: InstalledRelease?, to new: InstalledRelease, previousID: String?
   ) throws(InstallerError) {
@@ -212,7 +213,7 @@ struct ReleaseTransaction {
 
   // MARK: Rolling back
 
-  /// Restores the old release's parked files and points `current` at it, or at nothing. `Recovery` undoes the rest.
+  /// Moves the old release's files back and points `current` at it, or at nothing. `Recovery` undoes the rest.
   func rollBack(to oldID: String?) throws(InstallerError) {
     let activeID = try InstalledRelease.readID(at: NodePaths.current, in: tree)
     guard activeID != oldID else { return }
@@ -254,7 +255,7 @@ struct ReleaseTransaction {
     try tree.sync(NodePaths.stateDirectory)
   }
 
-  /// Removes the temporary links and files that were to replace `NodePaths.pointers`.
+  /// Removes the links and files that were prepared for a switch, such as /etc/imagegen/current.new.
   func removeTemporaryPointers() throws(InstallerError) {
     for pointer in NodePaths.pointers { try tree.remove(pointer + NodePaths.temporarySuffix) }
   }
@@ -282,7 +283,7 @@ struct ReleaseTransaction {
     }
   }
 
-  /// Points a pointer at a release atomically, or removes it for `nil`. For `current`, this is the commit point.
+  /// Points a link at a release atomically, or removes it for `nil`. For `current`, this is the commit point.
   ///
   /// It renames the temporary link of `preparedPointer`, after creating it if necessary. The caller syncs the directory.
   private func setPointer(

@@ -2,7 +2,7 @@ internal import InstallerCalls
 
 /// The paths that are a link in one release and a directory in the next, or the other way round.
 ///
-/// The old link or directory is parked right before the switch, and returns if the switch is undone.
+/// The old link or directory is *parked* under a hidden name before the switch, and moves back if that is undone.
 struct ReplacedDirectories {
   private let tree: NodeTree
   private let oldLinks: [String: String]

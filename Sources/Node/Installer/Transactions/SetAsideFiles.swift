@@ -1,7 +1,7 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// The record of the files that were renamed to make way for a release.
+/// The record of the files that were *set aside*: renamed to `PATH.before-imagegen` to make way for a release.
 ///
 /// The host's own files return when no release has their path any more. Edits of a release's files never return.
 struct SetAsideFiles {
@@ -21,7 +21,7 @@ struct SetAsideFiles {
   /// The sorted paths at which the host is known to have had a file of its own.
   var hostFilePaths: [String] { suffixes.keys.filter { suffixes[$0] != Self.editMarker }.sorted() }
 
-  /// Returns where the host's file is kept while it is set aside, or `nil` if none is recorded for this path.
+  /// Returns the backup path of a host's file, such as `PATH.before-imagegen`, or `nil` if none is recorded.
   func recordedBackupPath(for path: String) -> String? {
     guard let suffix = suffixes[path], suffix != Self.editMarker else { return nil }
     return path + suffix
@@ -37,7 +37,7 @@ struct SetAsideFiles {
     return try tree.find(hostBackup) == nil ? nil : hostBackup
   }
 
-  /// Records for each file that a switch is about to set aside whether it is the host's or an edit.
+  /// Records for each file that a switch is about to back up whether it is the host's or an edited file of a release.
   ///
   /// Call it before the switch, because it takes disk space.
   mutating func recordRenames(
@@ -59,7 +59,7 @@ struct SetAsideFiles {
     if suffixes != recordedSuffixes { try tree.writeRecord(suffixes, in: NodePaths.setAside) }
   }
 
-  /// Adds entries for the files that an earlier installer has set aside at these paths, so that a rollback finds them.
+  /// Adds entries for the `PATH.before-imagegen` files that an earlier installer left, so that a rollback finds them.
   private mutating func addUnrecordedBackups(of paths: Set<String>) throws(InstallerError) {
     let suffix = ReleaseTransaction.setAsideSuffix
     for path in paths where suffixes[path] == nil {

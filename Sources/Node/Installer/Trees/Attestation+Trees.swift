@@ -7,7 +7,7 @@ extension Attestation {
   /// The number of differences at which the check of a tree stops. A deleted tree would have one for each file.
   private static var treeDifferenceLimit: Int { 1000 }
 
-  /// Returns the differences between a tree's stored files and its file lists. A damaged list is a difference too.
+  /// Returns the differences between a shipped directory and its file lists. A damaged list is a difference too.
   func findDifferences(inTree manifestEntry: BundleManifest.File) throws(InstallerError) -> [Difference] {
     let root = NodePaths.stored(manifestEntry.path, in: release.id)
     let directories = OpenFolders(tree, below: root)
@@ -32,7 +32,7 @@ extension Attestation {
     return differences
   }
 
-  /// Compares a file or link of a tree with its entry in the list, and returns a message for each mismatch.
+  /// Compares a shipped file or link with its entry in a file list, and returns a message for each mismatch.
   private func findMismatches(
     of entry: TreeList.Entry, in directories: OpenFolders
   ) throws(InstallerError) -> [String] {

@@ -2,7 +2,7 @@ internal import BundleReading
 internal import Bundles
 internal import InstallerCalls
 
-/// Chooses the symbolic links through which the trees of a release appear at their paths.
+/// Chooses the symbolic links that show a release's *trees*, the directories that it ships whole, at their paths.
 ///
 /// One link is enough for a whole tree. But a directory stays a real one, with a link for each of its entries, if the host has
 /// other files in it or a service writes below it.
@@ -12,9 +12,9 @@ struct TreeLinks {
   /// The directories that must not become links.
   private let requiredDirectories: Set<String>
 
-  /// Returns the sorted paths at which a bundle's trees need links.
+  /// Returns the sorted paths that need symbolic links into the directories that a bundle ships whole.
   ///
-  /// `readFile` returns the bundle's units and tmpfiles.d(5) files by path.
+  /// `readFile` returns the bundle's units and tmpfiles.d(5) files by path, which tell where services write.
   static func findPaths(
     for bundle: OpenBundle, in tree: NodeTree, replacing active: InstalledRelease?,
     readFile: (String) -> [UInt8]?
@@ -32,7 +32,7 @@ struct TreeLinks {
     return paths.sorted()
   }
 
-  /// Chooses a kept release's tree links again, records them if they have changed, and returns the updated release.
+  /// Chooses the links into a kept release's directories again, records any change, and returns the updated release.
   ///
   /// A directory that has received data since the release ran must stay. The links of `active` are about to be removed.
   static func updateRecord(
@@ -55,9 +55,9 @@ struct TreeLinks {
     return try release.reloaded(from: tree)
   }
 
-  /// Finishes a rollback where a parked tree link cannot return, because a directory with data has its path.
+  /// Finishes a rollback where the link to a shipped directory cannot move back, as a directory with data is there.
   ///
-  /// It links the tree's entries inside that directory, and removes the parked link. It is safe to repeat.
+  /// It links the shipped entries inside that directory, and removes the old link. It is safe to repeat.
   static func restoreBlockedLinks(of release: InstalledRelease, in tree: NodeTree) throws(InstallerError) {
     let blockedPaths = try findBlockedPaths(of: release, in: tree)
     guard !blockedPaths.isEmpty else { return }
@@ -73,7 +73,7 @@ struct TreeLinks {
     }
   }
 
-  /// Returns the paths that have a directory while the release's tree link for them is still parked.
+  /// Returns the paths at which a real directory keeps the release's link from moving back from its hidden name.
   private static func findBlockedPaths(
     of release: InstalledRelease, in tree: NodeTree
   ) throws(InstallerError) -> Set<String> {
@@ -87,7 +87,7 @@ struct TreeLinks {
     return blockedPaths
   }
 
-  /// Creates the link from a path into the active release, unless it exists. Anything else there is set aside.
+  /// Links a path into the active release, if needed. Anything else there is renamed to `PATH.before-imagegen`.
   private static func createLink(at path: String, in tree: NodeTree) throws(InstallerError) {
     let target = NodePaths.linkTarget(for: path)
     try tree.makeDirectories(NodePaths.parent(of: path))
@@ -113,7 +113,7 @@ struct TreeLinks {
     }
   }
 
-  /// Returns the link paths for one tree: its outermost directories that can be links, and each file outside them.
+  /// Returns the paths to link for a shipped directory: the outermost directories that can be links, and other files.
   private func findPaths(
     forTree manifestEntry: BundleManifest.File, in trees: OpenTrees
   ) throws(InstallerError) -> [String] {

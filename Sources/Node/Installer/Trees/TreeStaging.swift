@@ -3,7 +3,9 @@ internal import Bundles
 internal import Digests
 internal import InstallerCalls
 
-/// Writes a tree into a staged release. A file that is unchanged since a kept release is hard-linked, and takes no space.
+/// Writes a *tree*, a directory that is shipped whole, into a staged release.
+///
+/// A file that is unchanged since a kept release is hard-linked, and takes no space.
 struct TreeStaging {
   let manifestEntry: BundleManifest.File
   let trees: OpenTrees
@@ -12,7 +14,7 @@ struct TreeStaging {
 
   private var tree: NodeTree { keptBlobs.tree }
 
-  /// Writes the tree's lists, files and links. Returns the files that are not hard links, so that they can be read back.
+  /// Writes a shipped directory and its file lists. Returns the files that are not hard links, for verification.
   func run() throws(InstallerError) -> [StagedFileVerifier.File] {
     let root = manifestEntry.path
     let directories = OpenFolders(tree, below: stagingDirectory + "/files/" + root, makes: true)
@@ -97,7 +99,7 @@ struct TreeStaging {
     return isLinked == true
   }
 
-  /// Stores one of the tree's file lists in the staged release, as a hard link if a kept release has it.
+  /// Stores a shipped directory's file list in the staged release, as a hard link if a kept release has it.
   private func writeList(withDigest digest: SHA256Digest) throws(InstallerError) {
     let path = stagingDirectory + "/lists/" + digest.description
     // Two trees may share a list.

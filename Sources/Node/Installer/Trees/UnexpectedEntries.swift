@@ -1,6 +1,6 @@
 internal import InstallerCalls
 
-/// Finds the extra entries of a stored tree, by listing its directories and crossing off the expected names.
+/// Finds the entries that were added to a release's directory tree, by listing it and crossing off the expected names.
 struct UnexpectedEntries {
   /// Python compiles this from the release's files. In another release, it would keep a removed package importable.
   private static let pythonCacheName: String = "__pycache__"
@@ -11,7 +11,7 @@ struct UnexpectedEntries {
 
   init(in directories: OpenFolders) { self.directories = directories }
 
-  /// Reads the names in a directory, unless it has done so before, and crosses off the directory itself.
+  /// Records a directory's entries as unexpected, unless it has done so before, and the directory itself as expected.
   mutating func scanDirectory(_ path: String) throws(InstallerError) {
     guard remainingNames[path] == nil else { return }
     let names = try directories.inFolder(path) { directory throws(InstallerError) in try directory.list(".") }
@@ -19,18 +19,18 @@ struct UnexpectedEntries {
     if !path.isEmpty { try markExpected(path: path) }
   }
 
-  /// Crosses off a name in a directory, along with the directories above it.
+  /// Removes a name in a directory, and the directories above it, from the unexpected entries.
   mutating func markExpected(name: String, in directory: String) throws(InstallerError) {
     try scanDirectory(directory)
     remainingNames[directory]?.remove(name)
   }
 
-  /// Crosses off a path that is relative to the tree's root, along with the directories above it.
+  /// Removes a path below the scanned root, and the directories above it, from the unexpected entries.
   mutating func markExpected(path: String) throws(InstallerError) {
     try markExpected(name: NodePaths.lastComponent(of: path), in: NodePaths.ancestors(of: path).last ?? "")
   }
 
-  /// Returns the entries that are not crossed off, except Python's caches, as unsorted paths that begin with `root`.
+  /// Returns the entries not marked as expected, except Python's caches, as unsorted paths that begin with `root`.
   func paths(below root: String) -> [String] {
     var paths: [String] = []
     for (directory, names) in remainingNames {

@@ -1,7 +1,7 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Saves the trees of the active release whose file lists are damaged.
+/// Backs up the active release's *trees*, the directories that it ships whole, if their file lists are damaged.
 ///
 /// Without the lists, nothing tells a tree's `WrittenFiles` from the release's own, and they would be deleted with it.
 struct UnlistedTrees {
@@ -9,7 +9,7 @@ struct UnlistedTrees {
 
   private var tree: NodeTree { context.tree }
 
-  /// Warns about each active tree with a damaged file list and, except in a dry run, copies it to the directory of kept edits.
+  /// Warns about each directory of the active release whose file list is damaged and, except in a dry run, backs it up.
   ///
   /// The next release may have intact copies of the same lists.
   func save(borrowingListsFrom next: InstalledRelease?, isDryRun: Bool = false) throws(InstallerError) {
@@ -30,7 +30,7 @@ struct UnlistedTrees {
     }
   }
 
-  /// Copies a release's stored tree to the directory of kept edits, and removes the secrets from the copy.
+  /// Copies a release's directory to where local edits are backed up, and removes the secrets from the copy.
   private func copyWithoutSecrets(_ path: String, ofRelease id: String) throws(InstallerError) {
     var copy = try tree.prepareCopyPath(forEditAt: path)
     if try tree.status(copy) != nil { copy = try ReleaseTransaction.findSetAsidePath(for: copy, in: tree) }

@@ -1,7 +1,7 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Moves `WrittenFiles` to where their paths lead under a target release: into its tree, or onto the host.
+/// Moves the files that were added to a release's directories (`WrittenFiles`) into a target release or onto the host.
 ///
 /// Each step can be repeated, and none overwrites a file. Before a file moves, a *forwarding link* at its new location leads
 /// to it. Afterwards one at its old location does, for the processes that still run there.
@@ -32,7 +32,7 @@ final class WrittenFileMove {
 
   // MARK: Linking
 
-  /// Creates links in the target release that lead to another release's written files. It moves nothing.
+  /// Creates links in the target release to the files that were added to another one on the node. It moves nothing.
   ///
   /// Set `isView` if the host's directories already have the target's links, in a temporary layer.
   func linkFiles(of release: InstalledRelease, isView: Bool = false) throws(InstallerError) {
@@ -65,7 +65,7 @@ final class WrittenFileMove {
     if try tree.status(destination) == nil { try tree.makeLink("/" + source, at: destination) }
   }
 
-  /// Removes the target's forwarding link for an installed path, unless it leads straight to a file.
+  /// Removes the link that a moved file left behind in the target release, unless it leads straight to a file.
   ///
   /// Such a link is still of use, because its file is on the host or had to stay in another release.
   private func removeStaleLink(for path: String, in target: InstalledRelease) throws(InstallerError) {
@@ -75,14 +75,14 @@ final class WrittenFileMove {
     try removeForwardingLink(at: storedPath, for: path)
   }
 
-  /// Removes `linkPath` if it is a forwarding link for an installed path, and leaves anything else alone.
+  /// Removes `linkPath` if it is a link to the file `path`, on the host or in a release. Anything else stays.
   private func removeForwardingLink(at linkPath: String, for path: String) throws(InstallerError) {
     if try tree.hasForwardingLink(at: linkPath, for: path) { try tree.remove(linkPath) }
   }
 
   // MARK: Moving
 
-  /// Moves the written files of the given releases, or of all, to the target, and removes its stale forwarding links.
+  /// Moves the files that were added to the given releases, or to any, to the target release, and removes stale links.
   ///
   /// A file that cannot be moved stays, and is reported in `failedReleaseIDs` and `firstError`.
   func moveFiles(fromReleases ids: [String]? = nil) throws(InstallerError) {
@@ -102,7 +102,7 @@ final class WrittenFileMove {
     for path in forwardingLinks { try removeStaleLink(for: path, in: target) }
   }
 
-  /// Moves the files that were written into a directory of links, while a switch had parked it, to their installed paths.
+  /// Moves the files that were added to a directory of links, which a switch has renamed, to their installed paths.
   ///
   /// `links` has the targets of the previous release's own links, by path. Those links stay behind.
   func moveFiles(
@@ -122,7 +122,7 @@ final class WrittenFileMove {
     }
   }
 
-  /// Moves one release's written files to the target, leaves forwarding links behind, and records any failures.
+  /// Moves the files that were added to one release to the target release, leaves links behind, and records failures.
   private func moveFiles(of release: InstalledRelease) throws(InstallerError) {
     let paths = try WrittenFiles(in: tree, of: release, borrowingListsFrom: target).paths
     guard !paths.isEmpty else { return }
@@ -152,7 +152,7 @@ final class WrittenFileMove {
 
   /// Moves a file or directory to the destination of an installed path, merging directories and overwriting nothing.
   ///
-  /// Of two written files, the newer one gets the path and the other is set aside, or is removed if they are the same. The
+  /// Of two added files, the newer one gets the path and the other a backup name; an equal one is removed. The
   /// target's own file always keeps its path.
   private func moveItem(at source: String, to path: String, isVisible: Bool) throws(InstallerError) {
     if try tree.hasForwardingLink(at: source, for: path) { return try tree.remove(source) }
@@ -203,9 +203,9 @@ final class WrittenFileMove {
     return writtenPaths.contains(path) || writtenPaths.containsAncestor(of: path)
   }
 
-  /// Returns the path that a file had before it was set aside for one of the release's own.
+  /// Returns `PATH` for a file that was renamed to `PATH.before-imagegen` to make way for one of the release's own.
   ///
-  /// Returns `nil` if the file was not set aside, or if the target does not leave that path free.
+  /// Returns `nil` for any other file, or if the target release does not leave that path free.
   private func findOriginalPath(
     ofSetAside path: String, in release: InstalledRelease, isVisible: Bool
   ) throws(InstallerError) -> String? {

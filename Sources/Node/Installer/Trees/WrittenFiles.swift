@@ -2,7 +2,7 @@ internal import Bundles
 internal import Digests
 internal import InstallerCalls
 
-/// The files that tasks, services and operators have added to the trees of a release.
+/// The files that tasks, services and operators have added to a release's *trees*, the directories that it ships whole.
 ///
 /// They belong to the host, but the release's links have led them into the release's own directory.
 struct WrittenFiles {
@@ -15,7 +15,7 @@ struct WrittenFiles {
   /// The trees that could not be searched, because their file lists are damaged.
   private(set) var unlistedTrees: [String] = []
 
-  /// Searches a release's trees for added files. If a file list is damaged, it tries the copy in `otherRelease`.
+  /// Searches a release's directories for added files. If a file list is damaged, it tries the copy in `otherRelease`.
   init(
     in tree: NodeTree, of release: InstalledRelease, borrowingListsFrom otherRelease: InstalledRelease? = nil
   ) throws(InstallerError) {
@@ -40,7 +40,7 @@ struct WrittenFiles {
     }
   }
 
-  /// Returns the IDs of the node's releases that have trees, and so may contain written files.
+  /// Returns the IDs of the node's releases that ship whole directories, to which services may have added files.
   static func findReleasesWithTrees(in tree: NodeTree) throws(InstallerError) -> [String] {
     guard try tree.status(NodePaths.sets) != nil else { return [] }
     var ids: [String] = []
@@ -55,7 +55,7 @@ struct WrittenFiles {
     return ids
   }
 
-  /// Returns the installed paths of everything in a stored tree that is not the release's own.
+  /// Returns the installed paths of everything in a shipped directory that is not the release's own.
   ///
   /// Returns `nil` if the file lists are damaged, as a power loss may leave them in a release that has never run.
   private func findAddedPaths(

@@ -26,7 +26,7 @@ struct LoadedUnits {
     }
   }
 
-  /// Removes the record, so that the next activation reloads systemd.
+  /// Forgets which unit files systemd has loaded, so that the next activation runs `systemctl daemon-reload`.
   func invalidate() throws(InstallerError) {
     if try tree.find(NodePaths.loadedUnits) != nil { try tree.remove(NodePaths.loadedUnits) }
   }

@@ -35,7 +35,7 @@ final class ReleaseUnit {
 
   /// Returns whether this unit has to wait for the other one.
   ///
-  /// Only a step's requirements count: the last step of a boot is ordered after all services, but waits by itself.
+  /// For a first-boot step only requirements count: the last one is ordered after all services, but waits by itself.
   func startsAfter(_ other: ReleaseUnit) -> Bool {
     let predecessors = role == .step ? conduct.requires : conduct.after
     return predecessors.contains(other.definition.name) || predecessors.contains(other.name)

@@ -1,7 +1,7 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Keeps units from starting before their turn, with a drop-in whose condition fails.
+/// Keeps units from starting before their turn, with a *hold*: a drop-in whose condition fails.
 ///
 /// Not starting them is not enough: a unit that they require asks for them, and so does a boot.
 struct UnitHolds {
@@ -12,7 +12,7 @@ struct UnitHolds {
 
   private var tree: NodeTree { context.tree }
 
-  /// Holds the changing units that `--only` leaves for later. Returns whether systemd has to reload its units.
+  /// Keeps the changing units that `--only` leaves for later from starting. Returns whether systemd has to reload.
   ///
   /// During a restore the holds outlast a reboot, and include all timers, so that none starts a backup.
   @discardableResult
@@ -35,7 +35,7 @@ struct UnitHolds {
     return try replaceHolds(with: held.names, outlastingReboot: isRestoring)
   }
 
-  /// Removes all holds. A failure is only a warning, because nothing may stop a rollback.
+  /// Removes all drop-ins that keep units from starting. A failure is only a warning, as nothing may stop a rollback.
   func releaseAll() {
     do throws(InstallerError) {
       _ = try replaceHolds(with: [], outlastingReboot: false)
@@ -55,7 +55,7 @@ struct UnitHolds {
     return needed
   }
 
-  /// Holds these units and no others. Returns whether it has written or removed a drop-in.
+  /// Keeps these units, and no others, from starting. Returns whether it has written or removed a drop-in.
   private func replaceHolds(with units: [String], outlastingReboot: Bool) throws(InstallerError) -> Bool {
     let holdDirectory = outlastingReboot ? NodePaths.unitControl : Self.volatileDirectory
     let dropIns = units.map { "\(holdDirectory)/\($0).d/\(Self.dropInName)" }

@@ -1,7 +1,9 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Waits until units of a release are live. Create it before they start, so that it can tell that start from the last one.
+/// Waits until units of a release are *live*: running, or in some cases starting, and passing their probes.
+///
+/// Create it before they start, so that it can tell that start from the last one.
 struct UnitWatch {
   /// The time that a unit may take to become live, unless it asks for more.
   static let defaultTimeoutSeconds: Int = 120
@@ -212,7 +214,7 @@ struct UnitWatch {
 
   // MARK: Failures
 
-  /// Returns whether all the units are blocked, and systemd is no longer trying to start any unit of the release.
+  /// Returns whether all the units wait for a failed dependency, and systemd is starting no unit of the release.
   ///
   /// Each attempt to start a unit asks for its dependants again.
   private func arePermanentlyBlocked(_ pending: [WatchedUnit]) -> Bool {

@@ -23,7 +23,7 @@ struct UnsettledUnits {
     tree.readWords(in: NodePaths.unsettledUnits).filter { UnitText.isName($0.first ?? "") }
   }
 
-  /// Adds units to the record. A failure to write it is only a warning.
+  /// Records units that must still stop, restart or reload. A failure to write the record is only a warning.
   func add(restarts newRestarts: [String], reloads newReloads: [String] = []) {
     let lines = Set(restarts + newRestarts + (reloads + newReloads).map { $0 + " reload" })
     do throws(InstallerError) {
@@ -53,7 +53,7 @@ struct UnsettledUnits {
     }
   }
 
-  /// Removes the record, once the units match the active release.
+  /// Removes the record of pending restarts and reloads, once the units match the active release.
   func clear() {
     do throws(InstallerError) {
       if try tree.status(NodePaths.unsettledUnits) != nil { try tree.remove(NodePaths.unsettledUnits) }
