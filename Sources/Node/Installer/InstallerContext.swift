@@ -34,7 +34,7 @@ final class InstallerContext {
     guard tree.calls.user() == 0 else { throw InstallerError(.notPermitted, "run this as root") }
   }
 
-  /// Returns whether the root has the installer's state directory.
+  /// Returns whether the node has /etc/imagegen, the installer's state directory.
   ///
   /// Without it there is nothing to recover, remove or roll back, and a mistyped root must stay untouched.
   func hasStateDirectory() throws(InstallerError) -> Bool {

@@ -12,7 +12,7 @@ struct Activation {
 
   /// Stops the units that the next release lacks, before the switch, while they still have the files to stop with.
   ///
-  /// It does nothing if callers have to turn away first, because they need the next release's files for that.
+  /// It does nothing with `--reload-first`, whose units must load the next release's files before any unit stops.
   func stopUnits(of active: InstalledRelease, missingFrom next: InstalledRelease?) {
     let staying = context.hostUnits.load() + (next?.stayingUnits ?? [])
     let ending = active.units.filter { $0.keepsRunning && !staying.contains($0.name) }
@@ -90,7 +90,7 @@ struct Activation {
     }
   }
 
-  /// Starts the idle and unsettled units, and returns whether there were any.
+  /// Starts the units that should be running, and finishes interrupted restarts. Returns whether there were any.
   private func startPendingUnits(of release: InstalledRelease?) throws(InstallerError) -> Bool {
     let idleUnits = IdleUnits(context: context).find(in: release).map { $0.name }
     guard !idleUnits.isEmpty || !unsettled.isEmpty else { return false }

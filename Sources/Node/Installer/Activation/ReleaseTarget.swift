@@ -16,7 +16,7 @@ enum ReleaseTarget {
   /// The target's name, or nothing if it is unused.
   var unitNames: [String] { self == .unused ? [] : [NodePaths.lastComponent(of: NodePaths.releaseTarget)] }
 
-  /// Writes the target's unit file if it is needed and has changed.
+  /// Writes imagegen-release.target, unless it is unchanged or not needed, and returns which was the case.
   static func write(wanting units: [ReleaseUnit], in tree: NodeTree) throws(InstallerError) -> ReleaseTarget {
     guard units.count > 1 else { return .unused }
     let text = """

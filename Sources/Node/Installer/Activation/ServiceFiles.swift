@@ -22,14 +22,14 @@ struct ServiceFiles {
     }
   }
 
-  /// Gives the data directories that imagegen has created to the users that the release names.
+  /// Changes the owners of the data directories that imagegen manages to the users that the release names.
   func updateDataOwners(isRollback: Bool) throws(InstallerError) {
     guard context.isRunningSystem else { return }
     var directories = try DataDirectories(tree, active: nil)
     try directories.updateOwners(for: release, using: context.serviceManager, isRollback: isRollback)
   }
 
-  /// Renders the files that the given units read, and those that no unit reads.
+  /// Generates the files with secrets or preserved lines that the given units read, and those that no unit reads.
   ///
   /// Other files stay, because a daemon that keeps running may be writing to its own. Units render theirs once more after
   /// the old process has gone, but their conditions and checks come before that.

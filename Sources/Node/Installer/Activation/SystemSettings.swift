@@ -1,7 +1,7 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Makes AppArmor, sshd, the kernel and apt take a release's settings, and the host's again for those that it lacks.
+/// Applies a release's settings to AppArmor, sshd, the kernel and apt, and restores the host's where it has none.
 struct SystemSettings {
   private typealias HostChanges = BundleManifest.HostChanges
 

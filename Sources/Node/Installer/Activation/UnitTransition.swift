@@ -1,7 +1,7 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Executes a `UnitPlan` after the files have been switched.
+/// Stops, reloads and starts the systemd units of a `UnitPlan`, once the new release's files are in place.
 final class UnitTransition {
   /// The wait after callers have reloaded. A reload is often only a signal, and requests are still on their way.
   private static let drainMilliseconds: Int = 3000
@@ -27,7 +27,7 @@ final class UnitTransition {
     stale = plan.stale
   }
 
-  /// Stops, reloads and starts the units, and waits until they are live.
+  /// Stops, reloads and starts the planned units, and waits until they pass their liveness checks.
   func run() throws(InstallerError) {
     try reloadCallersFirst()
     let haveHoldsChanged = try updateHolds()
@@ -48,7 +48,7 @@ final class UnitTransition {
     if !plan.deferred.isEmpty { context.unsettledUnits.add(restarts: plan.deferred.names) }
   }
 
-  /// Reloads the units of `--reload-first`, so that they turn away from removed units before those stop.
+  /// Reloads the units of `--reload-first`, so that they send no more requests to the units that are about to stop.
   ///
   /// Failures are ignored, because the usual reload follows and shows whether a unit accepts its files.
   private func reloadCallersFirst() throws(InstallerError) {
@@ -60,7 +60,9 @@ final class UnitTransition {
     tree.calls.pause(milliseconds: Self.drainMilliseconds)
   }
 
-  /// Holds the deferred units, or releases all holds in a rollback. Returns whether systemd has to reload its units.
+  /// Keeps the units that `--only` leaves for later from starting, or lets all units start again in a rollback.
+  ///
+  /// Returns whether systemd has to reload its unit files.
   private func updateHolds() throws(InstallerError) -> Bool {
     let holds = UnitHolds(context: context)
     if plan.isRollback {
@@ -129,7 +131,7 @@ final class UnitTransition {
     stale.subtract(early.names)
   }
 
-  /// Stops the out-of-date units that start together, and the deferred units that depend on a restarting one.
+  /// Stops the out-of-date units that must restart as a group, and the dependants that `--only` leaves for later.
   private func stopStaleUnits() throws(InstallerError) {
     // systemd would restart these with the unit that they require, before their turn.
     let dependants = plan.deferred.filter { dependant in
@@ -140,7 +142,7 @@ final class UnitTransition {
     try stop(dependants + startingTogether.filter { stale.contains($0.name) })
   }
 
-  /// Returns a watch for the changing units. It has to be made before they start.
+  /// Returns a watch that can wait for the starting and reloading units. It has to be made before they start.
   private func makeWatch() -> UnitWatch {
     UnitWatch(
       activation: activation, release: new,

@@ -103,7 +103,7 @@ final class CapacityChecks: NodeCheck {
     }
   }
 
-  /// Checks that the machine has the planned memory (proc(5), meminfo).
+  /// Checks that the machine has as much memory as the node's profile declares (proc(5), meminfo).
   private func checkMemory() throws(InstallerError) {
     let text = try tree.read("proc/meminfo", limit: 1 << 16) ?? []
     let lines = text.split(separator: ASCII.newline)

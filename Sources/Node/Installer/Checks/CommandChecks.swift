@@ -10,7 +10,7 @@ final class CommandChecks: NodeCheck {
   /// systemd sets these only for `ExecStop=` and `ExecStopPost=`.
   private static let stopVariables: [String] = ["EXIT_CODE", "EXIT_STATUS", "SERVICE_RESULT"]
 
-  /// Checks the commands and variables of all units, and returns the settings of each.
+  /// Checks the command lines and environment variables of the release's units, and returns the settings of each.
   func checkCommands(in files: PlannedFileSystem) throws(InstallerError) -> [UnitSettings] {
     var pathsByUnit: [String: [String]] = [:]
     for file in manifest.files where file.path.hasPrefix(NodePaths.unitDirectory) {

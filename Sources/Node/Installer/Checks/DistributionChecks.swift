@@ -21,7 +21,7 @@ final class DistributionChecks: NodeCheck {
     return try packages.findMissing(among: Set(names).sorted())
   }
 
-  /// Checks that no SSH key gains access when the active release was built before 0.2.0.
+  /// Checks that no SSH key gains access if the active release was built by an imagegen older than 0.2.0.
   ///
   /// Such releases had no logins, so nobody has yet seen the profile's keys take effect on this node.
   private func checkFirstLoginKeys() throws(InstallerError) {

@@ -2,7 +2,7 @@ internal import BundleReading
 internal import Bundles
 internal import InstallerCalls
 
-/// Checks that no foreign file is in the way, the active release is unedited, and the installer's directories are its own.
+/// Checks for files of the host in the release's way, edits to the active release, and unsafe installer directories.
 final class FileChecks: NodeCheck {
   func run() throws(InstallerError) {
     try checkInstallerDirectories()
@@ -85,7 +85,7 @@ final class FileChecks: NodeCheck {
     return nil
   }
 
-  /// Returns whether an existing path holds the installer's own link or directory, or a mask that the release repeats.
+  /// Returns whether a path holds the installer's own link or directory, or masks a unit that the release also masks.
   private func canTakeOver(
     _ path: String, status: NodeStatus, replacedDirectories: ReplacedDirectories
   ) throws(InstallerError) -> Bool {

@@ -38,7 +38,7 @@ final class IdentityChecks: NodeCheck {
     }
   }
 
-  /// Checks the bundle's node against the recorded name, or else the active release's, or else the host name.
+  /// Checks the bundle's node name against /etc/imagegen/node, or else the active release's, or else the host name.
   private func checkNodeName() throws(InstallerError) {
     let target = manifest.target
     let activeName = active.map { "\($0.manifest.target.fleet)/\($0.manifest.target.node)" }

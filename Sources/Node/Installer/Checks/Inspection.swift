@@ -90,14 +90,14 @@ final class Inspection {
     }
   }
 
-  /// Returns the means to decide which paths a unit may safely load code from.
+  /// Returns a `PathTrust`, which tells whether anyone but root and the unit's user can put code at a path.
   func pathTrust(for unit: UnitSettings, in files: PlannedFileSystem) throws(InstallerError) -> PathTrust {
     let accounts = if let cachedAccounts { cachedAccounts } else { try Accounts(context.tree) }
     cachedAccounts = accounts
     return PathTrust(files: files, accounts: accounts, user: unit.user)
   }
 
-  /// Fills `texts` and `treeLinks` from the bundle.
+  /// Loads the bundle's small text files into `texts`, and the link paths of its directory trees into `treeLinks`.
   private func readBundle() throws(InstallerError) {
     guard let bundle else { return }
     for file in manifest.files where file.fileClass != .program && file.fileClass != .data {

@@ -83,6 +83,7 @@ final class LiveChecks: NodeCheck {
     }
   }
 
+  /// Returns whether the active release listens on the same port through a systemd `.socket` unit.
   private func activeReleaseHasSocketUnit(for port: BundleManifest.Port) -> Bool {
     (active?.manifest.ports ?? []).contains { activePort in
       activePort.number == port.number && activePort.transport == port.transport && activePort.socket != nil
@@ -135,7 +136,7 @@ final class LiveChecks: NodeCheck {
     if !manifest.formsQuorum { checkQuorums(reachablePeerCount: reachableNodes.count) }
   }
 
-  /// Checks that each group in which this node votes has a majority, and keeps it while this node restarts.
+  /// Checks that each cluster in which this node votes has a majority, and keeps it while this node restarts.
   private func checkQuorums(reachablePeerCount: Int) {
     for quorum in manifest.quorums where quorum.votes && quorum.need > 1 {
       if reachablePeerCount + 1 < quorum.need {

@@ -26,7 +26,9 @@ extension NodeCheck {
     return false
   }
 
-  /// Returns whether a tree of the bundle has an executable file at the path, or a link on the way to it.
+  /// Returns whether the bundled directory `root` has an executable file at the path, or a link on the way to it.
+  ///
+  /// It returns `true` if only the bundle's manifest is known.
   private func mayBeExecutable(_ path: String, inTree root: BundleManifest.File) -> Bool {
     guard let bundle else { return true }
     var isFound = false

@@ -21,7 +21,7 @@ class NodeCheck {
     active = inspection.active
   }
 
-  /// Records that a rule is violated.
+  /// Records a finding: a violated rule, which stops the installation unless the operator skips that rule.
   final func addFinding(_ rule: NodeRule, _ message: String, subject: String? = nil, help: String? = nil) {
     inspection.findings.append(InstallerError(rule: rule, message, subject: subject, help: help))
   }

@@ -152,6 +152,7 @@ struct UnitIndex {
     unit.requiredUnits += requiredUnits
   }
 
+  /// Returns the names of the files in a directory such as `multi-user.target.wants`, across systemd's search path.
   private func fileNames(inSubdirectory subdirectory: String) -> [String] {
     (pathsBySubdirectory[subdirectory] ?? []).map { NodePaths.lastComponent(of: $0) }
   }

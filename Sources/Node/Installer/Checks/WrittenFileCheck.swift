@@ -2,7 +2,7 @@ internal import BundleReading
 internal import Bundles
 internal import InstallerCalls
 
-/// Checks that the bundle has no file where somebody has written one into a tree of the active release.
+/// Checks that the bundle overwrites no file that was added on the node to a directory of the active release.
 final class WrittenFileCheck: NodeCheck {
   func run() throws(InstallerError) {
     guard let active else { return }
@@ -18,7 +18,7 @@ final class WrittenFileCheck: NodeCheck {
     }
   }
 
-  /// Adds a finding if a written file is at a path of the bundle.
+  /// Adds a finding if `path` holds a file that a task, service or operator has added to a directory of the release.
   private func check(
     _ path: String, against writtenPaths: Set<String>, in release: InstalledRelease
   ) throws(InstallerError) {

@@ -6,7 +6,7 @@ internal import InstallerCalls
 enum LastRun {
   private static let sizeLimit: Int = 1 << 16
 
-  /// Records the outcome of a command, if the file can be written.
+  /// Saves a command's exit status and last error in /run/imagegen/last-run, and ignores I/O errors.
   static func record(_ command: CommandName, status: Int32, in context: InstallerContext) {
     let tree = context.tree
     // A run that another one has locked out did nothing.

@@ -150,7 +150,7 @@ final class ParsedArguments {
     return value
   }
 
-  /// Consumes an option's value, which must name a rule that can be skipped.
+  /// Consumes an option's value, which must be the code of a check that can be skipped, such as `ND040`.
   private func takeSkippableRule(of option: Option) throws(InstallerError) -> NodeRule {
     let value = try takeValue(of: option)
     guard let rule = NodeRule(rawValue: value), rule.isWaivable else {

@@ -24,14 +24,14 @@ struct Confirmation {
     return confirmation
   }
 
-  /// Removes the record. If a release was waiting, that confirms it.
+  /// Deletes /etc/imagegen/unconfirmed. If a release was waiting for confirmation, that confirms it.
   static func clear(in tree: NodeTree) throws(InstallerError) {
     guard try tree.status(NodePaths.unconfirmed) != nil else { return }
     try tree.remove(NodePaths.unconfirmed)
     try tree.sync(NodePaths.stateDirectory)
   }
 
-  /// Writes the record for the next switch. It has to be on the disk before the transaction log.
+  /// Writes /etc/imagegen/unconfirmed for the next release. It has to be on the disk before the transaction log.
   func write(to tree: NodeTree) throws(InstallerError) {
     try tree.createFile(NodePaths.unconfirmed, with: encoded, isDurable: true)
   }

@@ -15,7 +15,7 @@ enum ConfirmationUnit {
     "usr/sbin/imagegen-install",
   ]
 
-  /// Installs and starts the unit, so that the node rolls back without the confirmation, whatever becomes of this run.
+  /// Installs and starts the unit that rolls the release back unless it is confirmed, even if this process dies.
   static func arm(for confirmation: Confirmation, in context: InstallerContext) throws(InstallerError) {
     let tree = context.tree
     let program = try findProgram(in: tree)
@@ -57,7 +57,7 @@ enum ConfirmationUnit {
     }
   }
 
-  /// Writes and enables the unit durably. Returns whether that has changed anything.
+  /// Writes and enables imagegen-unconfirmed.service durably. Returns whether that has changed anything.
   private static func install(in tree: NodeTree, program: String) throws(InstallerError) -> Bool {
     let content = Array(unitFile(running: program).utf8)
     let isFile = try tree.status(path)?.kind == .file

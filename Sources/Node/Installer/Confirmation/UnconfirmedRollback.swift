@@ -10,7 +10,7 @@ struct UnconfirmedRollback {
   private var context: InstallerContext { activation.context }
   private var tree: NodeTree { context.tree }
 
-  /// Rolls back at once, and returns the exit status. The caller holds the lock.
+  /// Returns to the previous release at once, and returns the exit status. The caller holds the installer's lock.
   func run() throws(InstallerError) -> ExitCode {
     let unconfirmed = try context.releases.requireActive()
     let previous = try Recovery.loadPreviousRelease(in: tree)
@@ -43,7 +43,7 @@ struct UnconfirmedRollback {
     return .done
   }
 
-  /// Takes the lock and rolls back. Returns `nil` if there is time left or another run holds the lock.
+  /// Locks the node and rolls back if the time to confirm is up. Returns `nil` if time is left or the lock is taken.
   private func runIfExpired() throws(InstallerError) -> ExitCode? {
     let access = ExclusiveAccess(context: context, ignoresLease: true)
     var hasTimeLeft = false
@@ -70,7 +70,7 @@ struct UnconfirmedRollback {
     return try confirmation.renewAfterReboot(in: tree)
   }
 
-  /// Points `current` at the previous release again.
+  /// Points the link /etc/imagegen/current at the previous release again.
   private func restorePointer(to previous: InstalledRelease?) throws(InstallerError) {
     do throws(InstallerError) {
       try ReleaseTransaction(tree).rollBack(to: previous?.id)
@@ -81,7 +81,7 @@ struct UnconfirmedRollback {
     }
   }
 
-  /// Returns the edited paths that the open transaction has repaired. The edits come back with the previous release.
+  /// Returns the paths whose local edits the unconfirmed release has replaced. A rollback brings those edits back.
   private func findReturningEdits(of previous: InstalledRelease?) -> [String] {
     guard let previous else { return [] }
     let edits = ignoringIOErrors { () throws(InstallerError) -> [String] in

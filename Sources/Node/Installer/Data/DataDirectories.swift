@@ -45,7 +45,7 @@ struct DataDirectories {
     return keepsOwner && keepsMode ? nil : status
   }
 
-  /// Records a release's directories as managed, except those that remain the host's.
+  /// Records that imagegen may change the owners of a release's data directories, except those that stay the host's.
   ///
   /// Call this after the release has passed its checks, and before anything creates the directories.
   mutating func claim(
@@ -67,7 +67,7 @@ struct DataDirectories {
     try tree.writeRecord(owners, in: NodePaths.dataDirectoryOwners)
   }
 
-  /// Gives the managed directories to the users that the release names.
+  /// Changes the owners of the data directories that imagegen manages to the users that the release names.
   ///
   /// systemd does not do that for directories of tmpfiles.d(5), or for one that it has mapped for a dynamic user.
   mutating func updateOwners(
@@ -98,7 +98,7 @@ struct DataDirectories {
     }
   }
 
-  /// Returns the status of a directory that belongs to the host, or `nil` if it is missing, managed, or free to be claimed.
+  /// Returns the file status of a directory of the host, or `nil` if it is missing or imagegen may change its owner.
   private func statusIfOwnedByHost(
     _ directory: DataDirectory, of manifest: BundleManifest
   ) throws(InstallerError) -> NodeStatus? {
@@ -119,14 +119,14 @@ struct DataDirectories {
     return isEmpty ? nil : status
   }
 
-  /// Returns whether a directory is managed and has yet to be given to the owner.
+  /// Returns whether imagegen manages a directory's ownership and has yet to change it to `owner`.
   private func needsTransfer(_ directory: DataDirectory, to owner: String) -> Bool {
     guard let recordedOwner = owners[directory.path], recordedOwner != owner else { return false }
     // A unit that starts as root may run its daemon as the account that owns the adopted files.
     return !(recordedOwner == Self.uncertainOwner && owner == "root" && directory.ownerUnit != nil)
   }
 
-  /// Records a directory's owner as uncertain. A rollback ignores a failure, because a full disk must not stop it.
+  /// Records that a change of owner has begun. A rollback ignores a failure, because a full disk must not stop it.
   private mutating func recordStartOfTransfer(
     of directory: DataDirectory, isRollback: Bool
   ) throws(InstallerError) {

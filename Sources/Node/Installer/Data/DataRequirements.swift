@@ -30,7 +30,7 @@ struct DataRequirements {
     return [Self.missingDataError(for: missing)] + occupiedErrors
   }
 
-  /// Returns the data that the node lacks, and without which the release must not go live.
+  /// Returns the directories and databases that the node lacks, and without which the release must not go live.
   func findMissingData() throws(InstallerError) -> [RestorableData] {
     let namesInUse = try findNamesInUse()
     let texts = incoming.bundle.isHead ? [:] : try incoming.readDirectoryDeclarations()
@@ -77,7 +77,7 @@ struct DataRequirements {
     return try names + context.releases.loadHistory().flatMap { $0.units.names }
   }
 
-  /// Returns the data that `--restore` would skip on a new node, although no restore and no release accounts for it.
+  /// Returns the non-empty directories and running databases of unknown origin that block `--restore` on a new node.
   ///
   /// An example is the empty database that a package creates.
   private func findOccupiedData() throws(InstallerError) -> [RestorableData] {
@@ -90,7 +90,7 @@ struct DataRequirements {
     return occupied
   }
 
-  /// Returns whether a database is running, or a directory has files, for no known reason.
+  /// Returns whether a database is running, or a directory has files, that no record or option accounts for.
   private func isOccupied(_ data: RestorableData) throws(InstallerError) -> Bool {
     if let unit = data.unit {
       return context.isRunningSystem && !context.hostUnits.load().contains(unit)

@@ -29,7 +29,7 @@ struct RestoreRecord {
     }
   }
 
-  /// Returns whether any state is recorded for the data.
+  /// Returns whether a directory or database is recorded as being restored, restored, or present on the node.
   func contains(_ data: RestorableData) -> Bool { statesByName[data.name] != nil }
 
   /// Returns the data that a release uses and whose restore has not finished, even if the release has no task to restore it.
@@ -65,7 +65,7 @@ struct RestoreRecord {
     return missing
   }
 
-  /// Sets the state of each item to the closure's result, where `nil` forgets the item, and saves any change.
+  /// Sets the restore progress of each directory or database, where `nil` deletes its entry, and saves any change.
   mutating func setState(
     of data: [RestorableData], to newState: (RestorableData) -> State?
   ) throws(InstallerError) {
@@ -74,7 +74,7 @@ struct RestoreRecord {
     try save()
   }
 
-  /// Records a release's databases as present unless they have a state. Call this before the switch that lets them serve.
+  /// Records that a release's databases need no restore, unless they have an entry. Call this before they can serve.
   mutating func markDatabasesPresent(of manifest: BundleManifest) throws(InstallerError) {
     let databases = manifest.host.restorable.filter { $0.unit != nil && !contains($0) }
     try setState(of: databases) { _ in .present }
@@ -82,7 +82,7 @@ struct RestoreRecord {
 
   /// Drops the restored directories from the record when imagegen leaves the host.
   ///
-  /// The other states stay with the data, because its files do not reveal them.
+  /// The entries for databases and unfinished restores stay, because the files alone do not reveal them.
   mutating func forgetRestoredDirectories() throws(InstallerError) {
     guard !statesByName.isEmpty else { return }
     statesByName = statesByName.filter { $0.value != .restored }

@@ -52,7 +52,7 @@ struct RestoreScript {
     return lines
   }
 
-  /// Runs one action of the script, and returns the lines of its output.
+  /// Runs one action of restore-data.sh, such as `create`, on a path, and returns the lines of its output.
   private func run(
     _ action: String, path: String, arguments: [String] = []
   ) throws(InstallerError) -> [String] {

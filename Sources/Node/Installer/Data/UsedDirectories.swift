@@ -5,7 +5,7 @@ internal import InstallerCalls
 struct UsedDirectories {
   let tree: NodeTree
 
-  /// Records the directories of a release that is about to leave.
+  /// Saves the inode numbers of a release's restorable data directories, before imagegen leaves the host.
   func recordDirectories(of manifest: BundleManifest) throws(InstallerError) {
     var inodes: [String: String] = [:]
     for path in manifest.host.restorable.flatMap({ $0.directories }) { inodes[path] = try inode(of: path) }

@@ -11,7 +11,7 @@ struct Departure {
   /// The files that let the operator log in, and therefore go last.
   var loginFiles: [String] = []
 
-  /// Returns the departure that is under way, if any.
+  /// Returns the progress of an unfinished `remove` or `eject`, if there is one.
   static func load(from tree: NodeTree) throws(InstallerError) -> Departure? {
     guard let lines = try tree.readLines(in: DeparturePlan.marker) else { return nil }
     guard lines.count > 1, let kind = DeparturePlan.Kind(rawValue: lines[0]) else {
@@ -21,7 +21,7 @@ struct Departure {
       kind: kind, hasRemovedRenderedFiles: lines[1] == "cleared", loginFiles: Array(lines.dropFirst(2)))
   }
 
-  /// Throws if a departure is under way, unless it is of the allowed kind.
+  /// Throws if a `remove` or `eject` is unfinished, unless it is of the allowed kind.
   static func requireNone(in tree: NodeTree, except allowedKind: DeparturePlan.Kind?) throws(InstallerError) {
     guard let kind = try load(from: tree)?.kind, kind != allowedKind else { return }
     let command = kind.rawValue
@@ -30,7 +30,7 @@ struct Departure {
       help: "finish it with imagegen's `\(command)`, or with `imagegen-install \(command)` on the node")
   }
 
-  /// Saves the progress on the node, so that an interrupted departure can resume.
+  /// Saves the progress on the node, so that an interrupted `remove` or `eject` can resume.
   func write(to tree: NodeTree) throws(InstallerError) {
     try tree.writeRecord(
       [kind.rawValue, hasRemovedRenderedFiles ? "cleared" : "begun"] + loginFiles, in: DeparturePlan.marker)

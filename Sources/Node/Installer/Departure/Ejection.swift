@@ -122,7 +122,7 @@ struct Ejection {
     }.names
   }
 
-  /// Returns the units that read a tree, name a path in the release, or run a program that comes with other files.
+  /// Returns the units that read a bundled directory, name a path in the release, or run a program with sibling files.
   ///
   /// Such a program has resolved its link, and looks for those files in the release's directory.
   private func findUnitsUsingReleasePaths(in table: UnitTable) -> [String] {

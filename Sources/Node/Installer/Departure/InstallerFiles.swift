@@ -24,7 +24,7 @@ struct InstallerFiles {
     try removeTrustedKeys()
   }
 
-  /// Deletes the installer's last records and its empty directories.
+  /// Deletes the installer's last bookkeeping files, such as its lock, and its empty directories.
   ///
   /// The node's name goes last, so that an interrupted `remove` still knows which node this is.
   func removeRemainingRecords() throws(InstallerError) {
@@ -48,7 +48,7 @@ struct InstallerFiles {
     try tree.syncAll(".")
   }
 
-  /// Empties the installer's own data directory, except for the records about things that stay on the host.
+  /// Empties /var/lib/imagegen, except for the records about things that stay on the host, such as data.
   private func clearDataDirectory(for kind: DeparturePlan.Kind) throws(InstallerError) {
     var restoreRecord = try RestoreRecord(tree)
     try restoreRecord.forgetRestoredDirectories()

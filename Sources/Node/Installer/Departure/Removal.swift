@@ -70,7 +70,7 @@ struct Removal {
 
   // MARK: The plan
 
-  /// Returns the absolute paths at which the host gets its own files back.
+  /// Returns the absolute paths of the host's files that the release has replaced or, like /etc/hosts, added to.
   private func findReturningFiles() throws(InstallerError) -> [String] {
     let paths = try ObsoleteFiles(tree, of: release, replacedBy: nil).findReturningFiles().map {
       "/" + $0.path
@@ -148,7 +148,9 @@ struct Removal {
     try Attestation(tree: tree, release: release, digests: context.digests).findEditedFiles()
   }
 
-  /// Saves the unlisted trees and the files that were edited on the node, which would otherwise go with the releases.
+  /// Saves the files that were edited on the node, and the release's directory trees whose file lists are damaged.
+  ///
+  /// Changes made on the node would otherwise be deleted with the releases.
   private func saveLocalChanges() throws(InstallerError) {
     try UnlistedTrees(context: context).save(borrowingListsFrom: nil)
     for path in try findEditedFiles() {
@@ -165,7 +167,7 @@ struct Removal {
     }
   }
 
-  /// Durably deletes the files that were rendered on the node, and the plain secrets in the installer's state directory.
+  /// Durably deletes the release's files that were generated on the node, and its secret files in /etc/imagegen.
   private func removeRenderedFilesAndSecrets() throws(InstallerError) {
     let secrets = plainSecrets.filter { $0.hasPrefix(NodePaths.stateDirectory + "/") }
     for path in manifest.host.madeFiles + secrets where try tree.find(path)?.kind == .file {

@@ -3,7 +3,7 @@ internal import InstallerCalls
 
 /// The users' own `authorized_keys` files, in which a system installation or a provider may have put a key of the profile.
 enum AuthorizedKeys {
-  /// Comments out the logins' keys in their users' own files.
+  /// Comments out the logins' SSH keys in their users' `authorized_keys` files.
   ///
   /// A rollback need not undo this, because the previous release still has the keys.
   static func revoke(_ logins: [BundleManifest.Login], in tree: NodeTree) throws(InstallerError) {
@@ -14,7 +14,7 @@ enum AuthorizedKeys {
     }
   }
 
-  /// Returns whether the user's own files have the login's key on a line without options, which would restrict it.
+  /// Returns whether the user's `authorized_keys` files have the login's SSH key without restricting options.
   static func hasUnrestrictedKey(
     for login: BundleManifest.Login, in tree: NodeTree
   ) throws(InstallerError) -> Bool {

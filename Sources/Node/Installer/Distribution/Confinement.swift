@@ -17,7 +17,7 @@ struct Confinement {
   let root: String
   let console: Console
 
-  /// Maps a path in the profile directory to one directly in /etc, and returns any other path unchanged.
+  /// Maps a path such as `etc/apparmor.d/a` to `etc/apparmor.d-a`. A path outside that directory stays unchanged.
   ///
   /// AppArmor's parser fails at a dangling link in its directory, whatever the link's name.
   static func pathOutsideProfiles(for path: String) -> String {
@@ -27,7 +27,9 @@ struct Confinement {
     return prefix + String(decoding: name, as: UTF8.self)
   }
 
-  /// Writes aliases for all releases on the node, so that no rollback needs the parser, and reloads the profiles.
+  /// Writes AppArmor aliases that apply the rules for each path to its copy in every release, and reloads the profiles.
+  ///
+  /// They cover all releases on the node, so that no rollback needs AppArmor's parser.
   ///
   /// A node with apt gets the aliases even without AppArmor, because any package may install it.
   func extendRulesToReleases() throws(InstallerError) {
@@ -58,7 +60,7 @@ struct Confinement {
     }
   }
 
-  /// Deletes the alias file and the directories that this leaves empty.
+  /// Deletes the file with the releases' AppArmor aliases, and the directories that this leaves empty.
   ///
   /// The kernel keeps the aliases until it reloads the profiles, but they match nothing once the releases are gone.
   func removeReleaseRules() throws(InstallerError) {
@@ -71,7 +73,7 @@ struct Confinement {
     }
   }
 
-  /// Reloads the enforced profiles, so that a release's additions, as in /etc/apparmor.d/local, take effect.
+  /// Reloads the enforced AppArmor profiles, so that a release's additions, as in /etc/apparmor.d/local, take effect.
   ///
   /// With `includingBroken`, a profile that the parser rejects is an error. Otherwise it is skipped.
   func reloadProfiles(includingBroken: Bool) throws(InstallerError) {
@@ -79,7 +81,7 @@ struct Confinement {
     try loadProfiles(profiles.loaded + (includingBroken ? profiles.broken : []))
   }
 
-  /// Returns the content of the alias file, which lists the releases one by one.
+  /// Returns the AppArmor aliases that map `/` to the directory of each release, listing the releases one by one.
   ///
   /// With a wildcard, an exact rule for a program would no longer win over a pattern, and the parser would reject profiles
   /// such as libvirt's.
@@ -102,7 +104,7 @@ struct Confinement {
     try tree.replace(Self.aliasFile, with: content, mode: 0o644, owner: (0, 0))
   }
 
-  /// Returns the files of the profiles that the kernel enforces, divided into those that the parser accepts and rejects.
+  /// Returns the files of the enforced AppArmor profiles, divided into those that the parser accepts and rejects.
   private func findEnforcedProfiles() throws(InstallerError) -> (loaded: [String], broken: [String]) {
     guard root == "/" else { return ([], []) }
     let lines = try runScript(arguments: ["survey"])
@@ -112,7 +114,7 @@ struct Confinement {
     return (files(listedAfter: "loaded "), files(listedAfter: "broken "))
   }
 
-  /// Loads the profiles in the given files into the kernel.
+  /// Loads the AppArmor profiles in the given files into the kernel.
   private func loadProfiles(_ files: [String]) throws(InstallerError) {
     if !files.isEmpty { _ = try runScript(arguments: ["load"] + files) }
   }

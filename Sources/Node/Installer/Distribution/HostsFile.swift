@@ -3,7 +3,7 @@ internal import InstallerCalls
 
 /// Maintains the active release's entries as a block in /etc/hosts, which remains the host's own file. See `HostsText`.
 ///
-/// Earlier installers set the host's file aside and linked to the release's. The next update undoes that.
+/// Earlier installers renamed it to /etc/hosts.before-imagegen and linked to the release's. An update undoes that.
 struct HostsFile {
   static let path: String = "etc/hosts"
   /// The largest file that is read. Lists that block advertising reach this size.
@@ -42,7 +42,7 @@ struct HostsFile {
     return updated != current || isLink ? updated : nil
   }
 
-  /// Returns whether every name resolves as it would after `update(for:)`. The host's own lines may change freely.
+  /// Returns whether /etc/hosts already resolves the release's names correctly. The host's own lines may change freely.
   func isUpToDate(for release: InstalledRelease) throws(InstallerError) -> Bool {
     guard Self.isIncluded(in: release.manifest) else { return true }
     if let target = try tree.link(Self.path) { return target == NodePaths.linkTarget(for: Self.path) }
@@ -58,7 +58,7 @@ struct HostsFile {
       .first
   }
 
-  /// Replaces /etc/hosts, keeping the mode and owner of the host's file. If that file was set aside, it is deleted.
+  /// Replaces /etc/hosts, keeping its mode and owner. If it is a link, they come from its backup, which is deleted.
   private func write(_ content: [UInt8]) throws(InstallerError) {
     let source = try findSourceFile()
     var mode: UInt32 = 0o644
@@ -77,20 +77,20 @@ struct HostsFile {
     return try tree.read(NodePaths.stored(Self.path, in: release.id), limit: Self.sizeLimit) ?? []
   }
 
-  /// Returns the content of the file with the host's lines, or nothing if there is no such file.
+  /// Returns the content of /etc/hosts or, if that is a link, of its backup. A missing file counts as empty.
   private func readSourceFile() throws(InstallerError) -> [UInt8] {
     guard let source = try findSourceFile() else { return [] }
     return try tree.read(source, limit: Self.sizeLimit) ?? []
   }
 
-  /// Returns the path of the regular file with the host's lines: /etc/hosts or, if that is a link, the file set aside.
+  /// Returns the path of the regular file with the host's lines: /etc/hosts or, if that is a link, its backup.
   private func findSourceFile() throws(InstallerError) -> String? {
     let isLink = try tree.link(Self.path) != nil
     guard let path = isLink ? try findSetAsideFile() : Self.path else { return nil }
     return try tree.status(path)?.kind == .file ? path : nil
   }
 
-  /// Returns the path under which /etc/hosts was most recently set aside, if any.
+  /// Returns the path of the newest backup of /etc/hosts, such as `etc/hosts.before-imagegen.2`, if there is one.
   private func findSetAsideFile() throws(InstallerError) -> String? {
     let basePath = Self.path + ReleaseTransaction.setAsideSuffix
     var latest: String?

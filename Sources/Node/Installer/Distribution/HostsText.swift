@@ -74,7 +74,7 @@ struct HostsText {
     Set(parseEntries(in: text).flatMap { $0.pairs })
   }
 
-  /// Returns the lines of imagegen's block with its markers, or nothing if it would be empty.
+  /// Returns the lines from `# BEGIN imagegen` to `# END imagegen`, or nothing if no entry would be between them.
   ///
   /// It omits repeated and existing mappings, because a daemon would bind an address as often as the resolver returns it.
   private static func formatBlock(of entries: [Entry], omitting existingPairs: Set<String>) -> [[UInt8]] {
@@ -128,7 +128,7 @@ struct HostsText {
     /// Returns the entry's address and a name in the form `ADDRESS NAME`.
     func pair(for name: String) -> String { address + " " + name }
 
-    /// Returns the entry's names to which the table gives only other addresses.
+    /// Returns the names on this hosts line that `addressesByName` maps only to other addresses.
     ///
     /// An entry of another IP version merely adds an address, unless that is a loopback address.
     func names(contradicting addressesByName: [String: [String]]) -> [String] {

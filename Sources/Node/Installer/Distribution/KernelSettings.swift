@@ -146,7 +146,7 @@ struct KernelSettings {
     tree.readIfPossible(Self.path(of: key), limit: 1 << 16).map(Self.normalizeWhitespace)
   }
 
-  /// Returns the host's value for each key that has one: the value in its own sysctl files, or else the saved value.
+  /// Returns each key's value in the host's own sysctl files, or else its value before a release set it, if known.
   private func readHostSettings(for keys: [String]) throws(InstallerError) -> [Setting] {
     let bootSettings = try readBootSettings(includingRelease: false)
     let saved = try readSettings(in: Self.savedValuesPath)
@@ -156,7 +156,7 @@ struct KernelSettings {
     }
   }
 
-  /// Replaces the file of saved values, or deletes it if there are none.
+  /// Writes the file with the values that the kernel had before a release set them, or deletes it if there are none.
   private func writeSavedValues(_ settings: [Setting]) throws(InstallerError) {
     guard !settings.isEmpty else { return try tree.remove(Self.savedValuesPath) }
     let content = Array(Self.fileText(for: settings).utf8)

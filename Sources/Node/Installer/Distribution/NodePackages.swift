@@ -43,7 +43,7 @@ struct NodePackages {
   /// The units that a boot has started after an interrupted installation, and that the last `install` could not stop.
   var unstoppedUnits: [String] { readNames(in: Self.workDirectory + "/unstopped") }
 
-  /// Returns whether a text is a package name under Debian Policy 5.6.1. The script uses names without quoting them.
+  /// Returns whether a text is a package name under Debian Policy 5.6.1. packages.sh uses names without quoting them.
   static func isValidName(_ text: String) -> Bool {
     let bytes = text.utf8
     guard bytes.count > 1, isLowercaseOrDigit(bytes.first ?? 0), bytes.last != ASCII.hyphen else {
@@ -118,7 +118,7 @@ struct NodePackages {
 
   // MARK: Changes
 
-  /// Installs packages for a release, using its sources. Throws if apt would remove a package without the release's consent.
+  /// Installs packages from a release's apt sources. Throws if apt would remove one that `replaces-packages` omits.
   func install(_ names: [String], for manifest: BundleManifest, sources: Sources) throws(InstallerError) {
     let paths = manifest.files.map { $0.path } + manifest.host.madeFiles + manifest.secrets.map { $0.path }
     try prepareWorkDirectory(with: sources)
@@ -193,7 +193,7 @@ struct NodePackages {
 
   // MARK: The script
 
-  /// Clears the script's work directory and writes the script and the sources into it.
+  /// Clears /run/imagegen/apt, and writes packages.sh and the given apt sources into it.
   ///
   /// With `keepingLog`, it clears only the previous sources.
   private func prepareWorkDirectory(with sources: Sources, keepingLog: Bool = false) throws(InstallerError) {
@@ -211,7 +211,7 @@ struct NodePackages {
     }
   }
 
-  /// Writes an input file for the script into its work directory.
+  /// Writes an input file for packages.sh into /run/imagegen/apt.
   private func writeWorkFile(named name: String, lines: [String]) throws(InstallerError) {
     try tree.writeVolatile(lines.map { $0 + "\n" }.joined(), to: Self.workDirectory + "/" + name)
   }
@@ -239,7 +239,7 @@ struct NodePackages {
     return result
   }
 
-  /// Runs an action of the script that queries dpkg, and returns its lines. Without arguments, it runs nothing.
+  /// Runs an action of packages.sh that queries dpkg, and returns its lines. Without arguments, it runs nothing.
   private func runQuery(_ action: String, arguments: [String]) throws(InstallerError) -> [String] {
     guard !arguments.isEmpty else { return [] }
     let result = runScript(arguments: [action] + arguments)

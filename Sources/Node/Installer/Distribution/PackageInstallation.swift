@@ -39,7 +39,7 @@ struct PackageInstallation {
     return nil
   }
 
-  /// Returns whether a bundle that is not staged yet has an apt source that the active release lacks.
+  /// Returns whether a bundle that is not yet unpacked on the node has an apt source that the active release lacks.
   private func hasNewRepository(since active: InstalledRelease?) -> Bool {
     guard !checks.isStaged else { return false }
     let activeFiles = active?.manifest.files ?? []

@@ -1,7 +1,7 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Shows a staged release at its final paths, read-only and in a single mount namespace.
+/// Shows a staged (unpacked but inactive) release at its final paths, read-only and in a single mount namespace.
 ///
 /// The node itself does not change, except that it gets the directories that the release needs.
 struct ReleaseView {
@@ -70,7 +70,7 @@ struct ReleaseView {
       ["systemd-tmpfiles", "--create"] + files, input: [], outputLimit: 0, milliseconds: 60_000)
   }
 
-  /// Reads the files in the persistent directory that the view shows instead of the release's own.
+  /// Reads the files in `DIR/files` of `view --layers DIR`, which are shown instead of the release's own.
   private func readReplacements() throws(InstallerError) -> Replacements {
     guard let persistentDirectory else { return [] }
     var replacements: Replacements = []

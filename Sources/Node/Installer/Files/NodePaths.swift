@@ -92,19 +92,19 @@ enum NodePaths {
   /// Returns the directory of a release in /var/lib.
   static func release(_ id: String) -> String { releases + "/" + id }
 
-  /// Returns the directory that is renamed to `set(id)` once it is completely written.
+  /// Returns the temporary directory for a release's manifest and units. It is renamed to `set(id)` when complete.
   static func stagingSet(_ id: String) -> String { set(id) + ".stage" }
 
-  /// Returns the directory that is renamed to `release(id)` once it is completely written.
+  /// Returns the temporary directory for a release's files in /var/lib. It is renamed to `release(id)` when complete.
   static func stagingRelease(_ id: String) -> String { release(id) + ".stage" }
 
-  /// Returns the file in which a release records its `TreeLinks`.
+  /// Returns the file that lists the symbolic links into the directories that a release ships whole.
   static func treeLinks(of id: String) -> String { set(id) + "/trees" }
 
-  /// Returns the directory with the file lists of a release's trees.
+  /// Returns where a release keeps the file lists of the directories that it ships whole.
   static func lists(of id: String) -> String { release(id) + "/lists" }
 
-  /// Returns the path of one file list of a release's trees.
+  /// Returns the path of the file list with this digest, which describes a directory that the release ships whole.
   static func list(_ digest: SHA256Digest, in id: String) -> String {
     lists(of: id) + "/" + digest.description
   }

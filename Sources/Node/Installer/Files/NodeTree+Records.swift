@@ -38,12 +38,12 @@ extension NodeTree {
     return words
   }
 
-  /// Replaces a record with the given lines, atomically and durably.
+  /// Replaces a text file with the given lines, atomically and durably.
   func writeRecord(_ lines: [String], in path: String) throws(InstallerError) {
     try replace(path, with: Array(lines.map { $0 + "\n" }.joined().utf8), mode: 0o644, owner: (0, 0))
   }
 
-  /// Replaces a record with lines of the form `WORD PATH`, sorted by path.
+  /// Replaces a text file with lines of the form `WORD PATH`, sorted by path.
   func writeRecord(_ wordsByPath: [String: String], in path: String) throws(InstallerError) {
     try writeRecord(wordsByPath.keys.sorted().map { "\(wordsByPath[$0] ?? "") \($0)" }, in: path)
   }

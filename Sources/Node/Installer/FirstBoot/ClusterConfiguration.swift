@@ -63,9 +63,9 @@ struct ClusterConfiguration {
 
   // MARK: Leaders and voters
 
-  /// Returns the URL of a service's leader according to this file.
+  /// Returns the URL of a service's leader according to cluster-config.json.
   ///
-  /// The file may name two leaders for the primary service. The one that differs from the plan was set by an operator
+  /// `leader_url` may appear at the top level and under `services`. One that differs from the plan is an operator's
   /// and wins. If both differ from the plan, this throws.
   func leader(
     of service: FirstBootPlan.Service, in plan: FirstBootPlan
@@ -101,7 +101,7 @@ struct ClusterConfiguration {
     return WebAddress.removingTrailingSlash(from: url) == WebAddress.removingTrailingSlash(from: other)
   }
 
-  /// Returns the service that the top-level settings belong to, or `nil` unless exactly one fits.
+  /// Returns the service that the top-level keys of cluster-config.json describe, or `nil` unless exactly one fits.
   ///
   /// It is the service without a `SERVICE_peers` list, or else the one whose leader has the port of `leader_url`.
   private func primaryServiceName(in plan: FirstBootPlan) -> String? {

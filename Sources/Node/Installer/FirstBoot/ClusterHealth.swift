@@ -38,7 +38,7 @@ struct ClusterHealth {
   let plan: FirstBootPlan
   let configuration: ClusterConfiguration?
 
-  /// Waits until everything is healthy or the timeout expires, and returns whether it is healthy.
+  /// Waits until every service is ready and every cluster has a majority. Returns `false` on a timeout.
   ///
   /// The result goes to the log, the standard output, a metrics file, and the fleet's webhook if it has one.
   func waitAndReport() -> Bool {
@@ -77,7 +77,7 @@ struct ClusterHealth {
 
   // MARK: Reports
 
-  /// Returns the time at which a service joined its cluster or was initialized, or `nil` without a readable marker.
+  /// Returns the recorded time at which a service joined its cluster or was initialized, or `nil` if it is unknown.
   private func readJoinTime(ofService name: String) -> String? {
     let markers = StepMarkers(tree: run.tree, directory: plan.state)
     do throws(InstallerError) {
@@ -141,7 +141,7 @@ struct ClusterHealth {
     return text
   }
 
-  /// Writes the metrics file next to the markers, as a step writes nowhere else. A failure is logged as a warning.
+  /// Writes cluster-health.prom next to the first-boot records, as a step writes nowhere else. A failure only warns.
   private func writeMetrics(_ text: String) {
     do throws(InstallerError) {
       try run.tree.makeDirectories(plan.state)

@@ -59,7 +59,7 @@ struct FirstBootStep {
 
   // MARK: Forming and joining a cluster
 
-  /// Waits until the cluster that this node forms is ready, and writes the marker. It sends no join request.
+  /// Waits until the cluster that this node forms is ready, and records that in a file. It sends no join request.
   ///
   /// Its unit runs after the service, regardless of when a joining node would send its request.
   func bootstrapCluster() throws(ConfigurationFault) -> StepOutcome {
@@ -72,7 +72,7 @@ struct FirstBootStep {
     return recordCompletion(marker: "initialized", logging: "Cluster initialized")
   }
 
-  /// Asks a leader to admit this node to the cluster, and writes the marker.
+  /// Asks a leader to admit this node to the cluster, and records the success in the file `.SERVICE-joined`.
   func joinCluster() throws(ConfigurationFault) -> StepOutcome {
     guard let join = service.join else { throw ConfigurationFault("\(service.name) has no cluster to join") }
     if try warnIfAlreadyMember() { return .alreadyMember }
@@ -102,7 +102,7 @@ struct FirstBootStep {
     }
   }
 
-  /// Logs each problem that the preflight checks find, and returns whether they all passed.
+  /// Checks the leaders' names, the TLS files, memory and disk, logs each problem, and returns whether all passed.
   private func runPreflightChecks(leaders: [String]) -> Bool {
     let preflight = Preflight(
       tree: run.tree, stateDirectory: plan.state, certificates: configuration?.certificates)
@@ -132,7 +132,7 @@ struct FirstBootStep {
     }
   }
 
-  /// Logs a warning and returns `true` if a marker shows that this node has joined or formed the cluster.
+  /// Logs a warning and returns `true` if an earlier run has recorded that this node joined or formed the cluster.
   private func warnIfAlreadyMember() throws(ConfigurationFault) -> Bool {
     for marker in ["joined", "initialized"] where try hasMarker(marker) {
       console.log(.warning, "Node already member of cluster (marker .\(service.name)-\(marker))")
@@ -174,7 +174,7 @@ struct FirstBootStep {
 
   // MARK: Initial setup
 
-  /// Asks the service on this node to create its first accounts and tokens, unless a marker shows that it has.
+  /// Asks the service on this node to create its first accounts and tokens, unless an earlier run has done so.
   func performInitialSetup() throws(ConfigurationFault) -> StepOutcome {
     guard let setup = service.setup else { throw ConfigurationFault("\(service.name) has no initial setup") }
     if try hasMarker("initialized") {
@@ -207,7 +207,7 @@ struct FirstBootStep {
 
   // MARK: Markers
 
-  /// Returns whether the file `.SERVICE-MARKER` exists in the state directory.
+  /// Returns whether the file `.SERVICE-MARKER`, which records a completed step such as `joined`, exists.
   private func hasMarker(_ marker: String) throws(ConfigurationFault) -> Bool {
     do throws(InstallerError) {
       return try markers.contains("\(service.name)-\(marker)")
@@ -216,7 +216,7 @@ struct FirstBootStep {
     }
   }
 
-  /// Writes a marker of the service and logs the message. If a write fails, it logs the error and returns `.failed`.
+  /// Creates the file `.SERVICE-MARKER` and logs the message. If a write fails, it logs that and returns `.failed`.
   ///
   /// A non-empty `setupResponse` is saved first, readable only by root, because a service sends its first tokens only once.
   private func recordCompletion(

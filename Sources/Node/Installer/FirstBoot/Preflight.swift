@@ -65,7 +65,7 @@ struct Preflight {
     return ["only \(available) bytes of memory are free"]
   }
 
-  /// Returns messages if the state directory's file system is read-only, almost full, or cannot be measured.
+  /// Returns messages if the file system for the first-boot records is read-only, almost full, or cannot be measured.
   private func findDiskProblems() -> [String] {
     do throws(InstallerError) {
       let directory = try tree.status(stateDirectory) == nil ? "var" : stateDirectory

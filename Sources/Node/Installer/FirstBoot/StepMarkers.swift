@@ -9,7 +9,7 @@ struct StepMarkers {
   let tree: NodeTree
   let directory: String
 
-  /// Returns whether a marker exists. Its name is given without the leading dot.
+  /// Returns whether the file `.NAME`, which records that a first-boot step is complete, exists.
   func contains(_ name: String) throws(InstallerError) -> Bool {
     for ancestor in NodePaths.ancestors(of: directory) + [directory] where try tree.status(ancestor) == nil {
       return false
@@ -17,7 +17,7 @@ struct StepMarkers {
     return try tree.status("\(directory)/.\(name)") != nil
   }
 
-  /// Writes a marker with the current time.
+  /// Records that a first-boot step is complete, by writing the current time to the file `.NAME`.
   func create(_ name: String) throws(InstallerError) {
     let line = Timestamp(secondsSince1970: tree.calls.seconds()).withOffset + "\n"
     try writeFile(named: "." + name, content: Array(line.utf8), mode: 0o644)
@@ -30,7 +30,7 @@ struct StepMarkers {
     try tree.writeAtomically(content, to: "\(directory)/\(name)", mode: mode, isDurable: true)
   }
 
-  /// Returns the time that a marker contains, or `nil` if the marker does not exist.
+  /// Returns the time at which a first-boot step was completed, or `nil` if its file `.NAME` does not exist.
   func readTimestamp(of name: String) throws(InstallerError) -> String? {
     guard try contains(name) else { return nil }
     let bytes = try tree.read("\(directory)/.\(name)", limit: 256) ?? []

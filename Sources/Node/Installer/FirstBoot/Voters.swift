@@ -1,7 +1,7 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// The voters of this node's clusters. A voter is present if one of its endpoints accepts a connection.
+/// The voting members of this node's clusters. A voter is present if one of its endpoints accepts a connection.
 struct Voters {
   struct Cluster {
     /// The name of the cluster's service or group.
@@ -44,7 +44,7 @@ struct Voters {
     clusters = configuredClusters + otherGroups.map { Cluster(name: $0.name, voters: $0.voters) }
   }
 
-  /// Contacts all voters and returns the attendance of each cluster, sorted by name.
+  /// Connects to the voting members of each cluster, and returns which are unreachable, sorted by cluster name.
   ///
   /// If a cluster has several lists of voters, the one with the smallest margin counts.
   func checkAttendance() -> [Attendance] {
@@ -58,7 +58,7 @@ struct Voters {
     return attendanceByName.values.sorted { $0.name < $1.name }
   }
 
-  /// Contacts the voters in all lists of a cluster, and returns the sorted endpoints of the unreachable ones.
+  /// Connects to the voting members of a cluster, and returns the sorted endpoints of the unreachable ones.
   func findAbsentVoters(inClusterNamed name: String) -> [String] {
     Set(clusters.filter { $0.name == name }.flatMap { findAbsentVoters(in: $0) }).sorted()
   }
@@ -77,7 +77,7 @@ struct Voters {
     }
   }
 
-  /// Returns the active release's groups whose voters are all known, or none if the release cannot be read.
+  /// Returns the active release's clusters whose voters are all known, or none if the release cannot be read.
   private static func loadActiveReleaseGroups(in tree: NodeTree) -> [FirstBootPlan.Group] {
     do throws(InstallerError) {
       guard let release = try InstalledRelease.load(at: NodePaths.current, in: tree) else { return [] }
