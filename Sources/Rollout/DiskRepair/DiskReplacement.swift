@@ -6,7 +6,7 @@ public import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
 
-/// A plan to replace a disk that a node's arrays have lost.
+/// A plan to replace a disk that has failed in a node's mdraid arrays, or is missing from them.
 public struct DiskReplacement: Sendable {
   private let node: FleetNode
   private let shell: NodeShell
@@ -98,7 +98,7 @@ public struct DiskReplacement: Sendable {
         isResumed: isResumed, steps: initialSteps + restoration.steps))
   }
 
-  /// Returns the steps that erase the new disk, mark it as the node's, and partition it like the lost disk.
+  /// Returns the steps that erase the new disk, write the node's name on it, and partition it like the lost disk.
   private static func partitioningSteps(
     for newDisk: DiskSurvey.Candidate, replacing lostDisk: DiskPlan.Disk, healthyDisk: String,
     on node: FleetNode
@@ -164,7 +164,7 @@ public struct DiskReplacement: Sendable {
     ]
   }
 
-  /// Runs the steps on the node, and returns the findings. The arrays rebuild afterwards.
+  /// Prepares the new disk and adds it to the RAID arrays, which rebuild afterwards. Returns the findings.
   public func execute() async -> Report {
     await node.reportingConnectionFailure(suggestions: suggestions) {
       () async throws(ConnectionFailure) -> Report in

@@ -5,7 +5,7 @@ internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
 
-/// Decides whether the disk that an operator has named may be written to.
+/// Decides whether the candidate, the new disk that an operator has named, may be written to.
 struct NewDiskCheck {
   /// A reason why the disk cannot be used.
   struct DiskError {
@@ -62,7 +62,7 @@ struct NewDiskCheck {
     }
   }
 
-  /// Returns an error if the candidate cannot replace `lostDisk`: it is another disk of the profile, is too
+  /// Returns an error if the new disk cannot replace `lostDisk`: it is another disk of the profile, is too
   /// small, has larger sectors, or holds data that may not be erased.
   func suitabilityError(
     replacing lostDisk: DiskPlan.Disk, of mirror: MirroredDisks, steps: ReplacementSteps, mayErase: Bool
@@ -97,7 +97,7 @@ struct NewDiskCheck {
     )
   }
 
-  /// Returns the finding that tells the operator why the candidate cannot be used.
+  /// Returns the finding that tells the operator why the new disk cannot be used.
   func report(for error: DiskError) -> Report {
     node.finding(
       ArrayRules.unfitDisk,

@@ -5,7 +5,7 @@ internal import Encodings
 /// Builds the command lines that help texts suggest. They keep the operator's options, so they work when
 /// pasted.
 public struct CommandSuggestions: Sendable {
-  /// An option, without its hyphens, and one of its values.
+  /// An option that suggested rollouts repeat, without its hyphens, and one value, such as `("skip", "ND041")`.
   public typealias PersistentOption = (option: String, value: String)
 
   private let fleet: String
@@ -37,7 +37,7 @@ public struct CommandSuggestions: Sendable {
         ? arguments.filter { $0 != "--resume" && $0 != "--yes" } : arguments)
   }
 
-  /// Returns the running command line with `choice` as its only option for handling missing data.
+  /// Returns the running command line with `--restore` or `--start-empty`, as `choice` says, and without the other.
   public func retry(with choice: DataChoice) -> String {
     let dataOptions = DataChoice.allCases.map { "--" + $0.rawValue }
     var keptArguments: [String] = []
@@ -49,7 +49,7 @@ public struct CommandSuggestions: Sendable {
     return retry(arguments: keptArguments + ["--" + choice.rawValue])
   }
 
-  /// Returns suggestions that omit a persistent option, such as `without`.
+  /// Returns a copy whose suggested commands do not repeat one of the operator's options, such as `without`.
   ///
   /// - Parameter values: The values to omit, or `nil` for all.
   public func removingOption(_ option: String, values: [String]? = nil) -> CommandSuggestions {
@@ -125,7 +125,7 @@ public struct CommandSuggestions: Sendable {
     commandLine(.secretsAdopt, arguments: [fleet], options: exclusionOptions)
   }
 
-  /// The `--without` options, which are the only persistent ones that a command without steps reads.
+  /// The `--without` options, which are the only persistent ones that `secrets adopt` and `secrets recover` accept.
   private var exclusionOptions: [PersistentOption] { persistentOptions.filter { $0.option == "without" } }
 
   /// Returns the command line that runs a shell command on a node.
@@ -148,7 +148,7 @@ public struct CommandSuggestions: Sendable {
     commandLine(.diskReplace, arguments: ["\(fleet)/\(node)", "DISK"])
   }
 
-  /// Returns the running command with these arguments and the persistent options.
+  /// Returns the running command with these arguments and the options that every rollout repeats, such as `--skip`.
   private func retry(arguments: [String]) -> String {
     var arguments = arguments
     arguments.insert(

@@ -64,7 +64,7 @@ struct NodeOverview {
     section.addField("reason", value: .string(failure.message), note: terminalSafe(failure.message))
   }
 
-  /// Adds the details that need no active release: identity, system, history, disks and unmanaged units.
+  /// Adds the details that need no release: identity, OS, history, disks, and units that imagegen did not install.
   private mutating func addHostDetails(from answer: NodeAnswer) {
     section.report = node.identityFindings(for: answer)
     section.report.merge(node.departureFindings(for: answer, suggestions: suggestions))
@@ -77,7 +77,7 @@ struct NodeOverview {
     if answer.isUnmanaged { addUnmanagedUnits(answer.unmanagedUnits) }
   }
 
-  /// Adds the node's `UpkeepOverview`, and the failing units that neither it nor the health check reports.
+  /// Adds the status of disk space, packages and scheduled tasks, and the failing units that nothing else reports.
   private mutating func addUpkeep(_ result: NodeUpkeep.Answer?, failingUnits: [String], status: NodeStatus) {
     if case .failure(let failure) = result {
       section.report.merge(node.finding(for: failure, suggestions: suggestions))
@@ -116,7 +116,7 @@ struct NodeOverview {
     }
   }
 
-  /// Adds a pending rollback, the holder of the lease, and whether the node would boot a different system.
+  /// Adds a pending rollback, the rollout that has locked the node, and whether it would boot another NixOS system.
   private mutating func addActivationState(from status: NodeStatus) {
     if let seconds = status.unconfirmed {
       section.addField(

@@ -53,7 +53,7 @@ struct SecretOverview {
     section.addField(key, value: .strings(files.map(\.path)), note: note)
   }
 
-  /// Lists the secrets that differ between the node and the store, and those whose stored value is stale.
+  /// Lists the secrets that differ between the node and the store, and those of which the store has an older value.
   private mutating func addChangedSecrets() {
     let history = node.secretHistory(from: answer)
     let changed = node.secrets.files(at: node.secrets.changedPaths(given: answer))

@@ -122,7 +122,7 @@ public final class FleetJournal: Sendable {
     hasHandlerFailed.load(ordering: .relaxed) || HostStream.standardOutput.isAbandoned
   }
 
-  /// Runs journalctl on one node and feeds its output into the merge. Returns a finding if that fails.
+  /// Runs journalctl on one node and queues its entries to be sorted by time. Returns a finding if that fails.
   private func readJournal(ofNode index: Int) async -> Report {
     let target = nodes[index]
     let node = target.node
@@ -148,7 +148,7 @@ public final class FleetJournal: Sendable {
     }
   }
 
-  /// Parses a chunk of journalctl's output into entries for the merge, or keeps it if it is error output.
+  /// Parses a chunk of journalctl's output and queues its entries, or keeps the chunk if it is error output.
   ///
   /// This runs on the thread that reads the node's ssh, and blocks it while the node is too far ahead.
   private func receive(_ chunk: [UInt8], on stream: HostStream, fromNode index: Int) {
@@ -178,7 +178,7 @@ public final class FleetJournal: Sendable {
     }
   }
 
-  /// Changes the state under its lock, then passes the entries that are due to the handler.
+  /// Runs `update` under the lock, then passes the entries that need not wait for other nodes to `onEntries`.
   private func updateAndDeliver(_ update: (inout State) -> Void) {
     state.withLock { state in
       update(&state)

@@ -24,7 +24,7 @@ public enum TaskRequest: Sendable {
     case collected
   }
 
-  /// Runs the request on all nodes at once, and gives each of them this program's standard input.
+  /// Runs the task or shell command on all nodes at once, and gives each of them this program's standard input.
   ///
   /// Nodes that were selected through their fleet are skipped if they lack the task.
   ///

@@ -73,7 +73,7 @@ struct ConnectionAdvice {
     return node.finding(rule, message: message, help: help, severity: severity)
   }
 
-  /// Returns advice for a node that cannot report its state because this part of it is broken.
+  /// Returns advice for a node that cannot report its status because its installer, release or machine is broken.
   private func remedy(for part: NodeFault.Part) -> String {
     switch part {
     case .installer: "run `\(suggestions.command(.deploy))`, which brings this version's installer"

@@ -13,7 +13,7 @@ extension FleetNode {
       Diagnostic(rule, "\(name) \(message)", at: nil, help: help, severity: severity, node: name.description))
   }
 
-  /// Returns an error if a rollout other than `run` is working on the node, and otherwise `nil`.
+  /// Returns an error if the node is installing, or is locked by a rollout whose ID is not `run`; otherwise `nil`.
   public func leaseFindings(for answer: NodeAnswer, run: String?, suggestions: CommandSuggestions) -> Report?
   {
     if let lease = answer.status?.lease, lease.run != run {

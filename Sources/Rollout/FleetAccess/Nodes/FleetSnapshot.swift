@@ -39,7 +39,7 @@ public struct FleetSnapshot: Sendable {
   /// Returns a node's answer, or `nil` if the node was not queried or did not answer.
   public subscript(node: Name) -> NodeAnswer? { try? answers[node]?.get() }
 
-  /// Returns the reason why a node that was reached cannot read its own state.
+  /// Returns the error of a node that was reached but cannot report its status, as with a damaged release.
   public func stateError(of node: Name) -> NodeFault? {
     failure(of: node)?.fault
   }
@@ -53,7 +53,7 @@ public struct FleetSnapshot: Sendable {
     case doubtful
   }
 
-  /// Returns the state of a group's service on a node. The running release may have another name for the
+  /// Returns how ready a quorum group's service is on a node. The running release may have another name for the
   /// unit or the group, so both are tried.
   public func serviceState(of group: QuorumGroup, on node: FleetNode) -> ServiceState {
     if let active = self[node.name]?.unmanagedUnits,
@@ -84,7 +84,7 @@ public struct FleetSnapshot: Sendable {
     return isReady(node, in: group)
   }
 
-  /// Returns the state of a node in the form that decides the order of a rollout.
+  /// Returns the facts that decide a node's turn in a rollout: its readiness, and what `step` would restart.
   ///
   /// Each group looks only at its own service: a failed exporter does not make a voter free to restart. Nor
   /// does a service that is absent or doubtful: it is not counted, and its node changes alone.

@@ -50,7 +50,7 @@ public struct LeaderCheck {
     return "no leader among \(claims.map(\.node).abridged)"
   }
 
-  /// Returns the role that a node reports for the service with these units.
+  /// Returns whether a node reports itself as the leader or a follower of the service with these units.
   private static func claim(in answer: NodeAnswer?, forUnits units: Set<String>) -> Claim {
     let services = answer?.status?.services ?? []
     let probeResults = services.filter { units.contains($0.unit) }.compactMap(\.leads)

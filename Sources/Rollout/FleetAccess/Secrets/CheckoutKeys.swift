@@ -6,7 +6,7 @@ internal import RolloutPlanning
 public import SecretGeneration
 public import SecretStore
 
-/// The release keys of a checkout, which decide whether nodes trust it. Only private keys count, because
+/// The signing keys of the operator's checkout, which decide whether nodes trust it. Only private keys count, as
 /// every clone has the public ones.
 public struct CheckoutKeys: Sendable {
   /// The reason why a node does not trust a checkout.
@@ -55,7 +55,7 @@ public struct CheckoutKeys: Sendable {
     return signer.publicKey.identifier
   }
 
-  /// Returns the reason why a node does not trust this checkout, or `nil` if it does.
+  /// Returns why a node does not trust the keys or secrets in the operator's secret store, or `nil` if it does.
   ///
   /// One key is enough. The node's threshold applies to releases, and no checkout has both signers' keys.
   ///

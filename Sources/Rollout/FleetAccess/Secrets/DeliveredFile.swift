@@ -57,7 +57,7 @@ public struct DeliveredFile: Sendable {
 }
 
 extension DeliveredFile {
-  /// Creates the file that a delivery in a node's profile describes, without loading its contents.
+  /// Describes a secret or certificate file that a node's profile asks for, without loading its contents.
   init(_ delivery: Delivery, of node: Name, declaredSecrets: [Name: SecretDeclaration]) {
     let reference = delivery.reference
     self.init(

@@ -85,12 +85,12 @@ public struct DeliveredSecrets: Sendable {
     }
   }
 
-  /// Returns the files that the node should get, which exclude the host key if it keeps its own.
+  /// Returns the secret files that the node should get, which exclude the ssh host key if it keeps its own.
   public func expectedFiles(given answer: NodeAnswer?) -> [DeliveredFile] {
     keepsHostKey(given: answer) ? files.filter { $0.role != .hostKey } : files
   }
 
-  /// Returns the expected files that neither the store nor the build provides.
+  /// Returns the secret files that the node should get, but that neither the secret store nor the build provides.
   public func missingFiles(given answer: NodeAnswer?) -> [DeliveredFile] {
     expectedFiles(given: answer).filter { file in
       file.source == nil ? file.bytes == nil : file.stored.flatMap { store?.missing.contains($0) } == true

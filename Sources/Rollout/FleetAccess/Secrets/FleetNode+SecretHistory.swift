@@ -58,7 +58,7 @@ extension FleetNode {
     return files
   }
 
-  /// Finds the credentials that the profile switches to a different secret. Returns the keys of the secrets
+  /// Finds the credentials that the profile switches to a different secret. Returns the store paths of the secrets
   /// that they used before, by the path of the new file.
   public func replacedSecretKeys(given answer: NodeAnswer?) -> [String: Set<SecretHistory.Key>] {
     let previousKeys = answer?.history.readings ?? [:]
@@ -70,7 +70,7 @@ extension FleetNode {
     return replacedKeys
   }
 
-  /// Returns the new key of a secret that `secrets rename` has renamed, or `nil` for any other secret.
+  /// Returns the new path in the store of a secret that `secrets rename` has renamed, or `nil` for any other.
   public func renamedKey(for key: SecretHistory.Key) -> SecretHistory.Key? {
     guard let file = SecretFile(key), let name = file.secret else { return nil }
     return secrets.store?.directory.newName(of: name).map { file.of(secret: $0).path }

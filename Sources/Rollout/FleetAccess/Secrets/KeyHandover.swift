@@ -44,7 +44,7 @@ public struct KeyHandover: Sendable {
   /// Whether a rollout leaves previous CAs on the nodes, for another one to drop.
   public var leavesPreviousAuthorities: Bool { authorities.contains { $0.transitionalFile != nil } }
 
-  /// Sets the CA files that a rollout will deliver to each node during the handover.
+  /// Sets the CA certificates that a rollout will deliver to each node while a CA is being replaced.
   ///
   /// - Parameter isTrustRollout: Pass `true` for the first rollout, which only makes nodes trust the new
   ///   CAs, and `false` for the one that follows it.

@@ -8,7 +8,7 @@ extension NodeAnswer {
     return SecretHistory(text: record)
   }
 
-  /// Returns the path on the node of a kept copy or an active file that holds the value with this mark.
+  /// Returns the path on the node of a backup or an active file whose secret value has the salted digest `mark`.
   public func path(of mark: SecretHistory.Mark, in history: SecretHistory) -> String? {
     kept.path(of: mark)
       ?? history.files.first { path, file in

@@ -37,7 +37,7 @@ public struct RemovedSecrets: Sendable {
     leftoverPaths = node.system.isWholeSystem ? Set(deliveredPaths).subtracting(neededPaths).sorted() : []
   }
 
-  /// Returns the digests of the active and kept releases on a node.
+  /// Returns the digests of a node's active release and of those that it keeps for a rollback.
   private static func releaseDigests(on node: FleetNode, answer: NodeAnswer) -> [String] {
     guard node.system.isWholeSystem else { return answer.kept.bundles }
     var systems = answer.status?.keptSystems ?? []
@@ -50,7 +50,7 @@ public struct RemovedSecrets: Sendable {
   /// The names of the removed secrets that cannot be deleted yet.
   public var retainedNames: [String] { Self.names(of: keys.filter { !deletableKeys.contains($0) }) }
 
-  /// Returns the distinct names of the secrets with these keys, sorted.
+  /// Returns the distinct names of the secrets at these paths in the secret store, sorted.
   private static func names(of keys: [SecretHistory.Key]) -> [String] {
     Set(keys.compactMap { SecretFile($0)?.secret?.description }).sorted()
   }

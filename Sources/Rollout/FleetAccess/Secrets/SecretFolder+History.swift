@@ -19,7 +19,7 @@ extension SecretFolder {
   /// Writes values that were recovered from nodes to the store, in one transaction.
   ///
   /// - Parameter isKept: Returns whether a node keeps a value that is about to be overwritten. If none
-  ///   does, the value is set aside in the store.
+  ///   does, the value is first copied to `replaced-TIME.NAME` in the store.
   public func writeRecoveredValues(_ values: [SecretFile: [UInt8]], isKept: ([UInt8]) -> Bool)
     throws(SecretError)
   {

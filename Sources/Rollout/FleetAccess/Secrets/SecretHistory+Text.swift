@@ -42,7 +42,7 @@ extension SecretHistory {
     guard marks.allSatisfy({ SHA256Digest($0) != nil }) else { return nil }
   }
 
-  /// Returns the file that the four fields of a `file` or `next` line describe.
+  /// Parses the fields of a stored line `file PATH DIGEST SECRET`, or of a `next` line of the same form.
   private static func parseFile(from fields: [String]) -> File {
     File(mark: fields[2], key: fields[3] == "-" ? nil : fields[3])
   }

@@ -2,7 +2,7 @@ internal import Digests
 
 /// The current, previous and replaced values of each secret on a node.
 ///
-/// A rollout announces its files before the switch. The next command reads from the node's files whether
+/// A rollout records ("announces") its files before it activates them. The next command checks on the node whether
 /// they have arrived, so it does not matter when a rollout is killed or whether the node rolls back.
 public struct SecretHistory: Equatable, Sendable {
   /// A salted digest of a value.
@@ -46,12 +46,12 @@ public struct SecretHistory: Equatable, Sendable {
       salt ?? (0..<4).map { _ in String(UInt32.random(in: 0x1000_0000 ... .max), radix: 16) }.joined()
   }
 
-  /// Returns the salted mark of the value with this digest.
+  /// Hashes a secret's plain digest with the salt, and returns the result, which identifies the value in the history.
   ///
   /// - Parameter digest: A SHA-256 digest in hexadecimal, which is all that a node reports of its files.
   public func mark(digest: String) -> Mark { SHA256.digest(of: Array((salt + digest).utf8)).description }
 
-  /// Returns the salted mark that identifies a value in this history.
+  /// Returns the salted digest that identifies a secret's value in this history.
   public func mark(of value: [UInt8]) -> Mark { mark(digest: SHA256.digest(of: value).description) }
 
   /// The keys of the secrets that the node currently uses.
@@ -120,14 +120,14 @@ public struct SecretHistory: Equatable, Sendable {
     }
   }
 
-  /// Moves the entry of a file that was known only by its path to `key`, unless that has an entry.
+  /// Moves the history of a file known only by its path on the node to the secret `key`, unless that has a history.
   mutating func identifyFile(at path: String, as key: Key) {
     guard entries[key] == nil, let entry = entries.removeValue(forKey: path) else { return }
     entries[key] = entry
     if let file = files[path], file.key == path { files[path] = File(mark: file.mark, key: key) }
   }
 
-  /// Copies the history of a renamed secret to its new key, unless that has an entry. The old key stays for
+  /// Copies a renamed secret's history to its new path in the store, unless that has one. The old entry stays for
   /// the releases that use it.
   mutating func copyEntry(from key: Key, to newKey: Key) {
     guard entries[newKey] == nil else { return }

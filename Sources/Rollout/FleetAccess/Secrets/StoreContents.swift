@@ -33,7 +33,7 @@ public struct StoreContents: Sendable {
     return value
   }
 
-  /// Replaces values with earlier ones in memory, and marks their files as restored.
+  /// Replaces secrets with earlier values, in memory only, and adds their files to `restored`.
   public mutating func restore(_ earlierValues: [SecretFile: [UInt8]]) {
     values.merge(earlierValues) { _, earlierValue in earlierValue }
     missing.subtract(earlierValues.keys)

@@ -21,10 +21,10 @@ struct BundleSystem: NodeSystem {
     "add `\(line)` to /etc/sudoers.d/imagegen on the node, where no later file may have another rule for that user"
   }
 
-  /// Returns the logins of the node's profile, all of which a bundle grants.
+  /// Returns the users to whom a bundle gives ssh access, which are all logins of the node's profile.
   func grantedLogins(of node: Node) -> [Admin] { node.logins }
 
-  /// Returns no arguments, because tasks need no preparation on this system.
+  /// Returns no arguments for run-task.sh, because only NixOS needs to be prepared for a task.
   func taskSetupArguments(for service: Service) -> [String] { [] }
 
   /// Returns the advice to exclude a node whose packages cannot be upgraded.

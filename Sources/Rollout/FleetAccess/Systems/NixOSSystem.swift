@@ -25,7 +25,7 @@ struct NixOSSystem: NodeSystem {
     "add `\(line)` to `security.sudo.extraConfig` in its NixOS configuration, and switch to that once with nixos-rebuild"
   }
 
-  /// Returns the node's administrators, to whom the system grants a login.
+  /// Returns the node's administrators, to whom its NixOS configuration gives ssh access.
   func grantedLogins(of node: Node) -> [Admin] { node.access.admins }
 
   /// Returns the arguments that make run-task.sh set up directories, links and the PATH for a task.

@@ -2,7 +2,7 @@ internal import Diagnostics
 public import FleetModel
 public import NodeConnections
 
-/// The behaviour that differs between the kinds of operating system that receive releases.
+/// The behaviour that differs between NixOS and the distributions, such as Debian, whose releases are bundles.
 public protocol NodeSystem: Sendable {
   /// The output of `build` that is the node's release.
   var output: Output { get }
@@ -20,7 +20,7 @@ public protocol NodeSystem: Sendable {
   /// Whether the node may still have sshd on port 22, as a system gets the profile's port only with a
   /// release.
   var mayUseStandardPort: Bool { get }
-  /// Returns the logins that a release grants, regardless of those that the machine already has.
+  /// Returns the users to whom a release gives ssh access, regardless of those that the machine already has.
   func grantedLogins(of node: Node) -> [Admin]
   /// Returns the arguments that make run-task.sh prepare the node for a task of this service.
   func taskSetupArguments(for service: Service) -> [String]
@@ -33,7 +33,7 @@ public protocol NodeSystem: Sendable {
   /// The reason why `disk replace` cannot repair the node's mdraid arrays, or `nil` if it can.
   var arrayRepairLimitation: String? { get }
 
-  /// Returns whether the machine that answered runs this kind of system.
+  /// Returns whether the machine runs the expected OS: NixOS for a NixOS node, or any other for a node with bundles.
   func runs(on answer: NodeAnswer) -> Bool
   /// The advice for a machine that turns out not to be the node.
   var wrongMachineHelp: String { get }

@@ -5,7 +5,7 @@ internal import Encodings
 internal import FleetModel
 internal import NetbootPublishing
 
-/// `imagegen boot arm` publishes nodes and allows one installation that wipes their disks.
+/// `imagegen boot arm` writes the boot files of nodes, and arms them: it allows one installation that wipes disks.
 ///
 /// It takes all options of `publish`, so `PublishCommand` validates those and then calls this command.
 struct BootArmCommand {
@@ -49,7 +49,7 @@ struct BootArmCommand {
     consent = ConsentOptions(arguments)
   }
 
-  /// Publishes and arms the nodes in a PXE directory, once the operator has accepted the wipe.
+  /// Writes the nodes' boot files to a PXE directory and, if the operator agrees, allows one wipe of their disks.
   nonisolated(nonsending) func run(at location: RootLocation, in session: Session) async throws -> ExitStatus
   {
     var request = try publishing.request(session)

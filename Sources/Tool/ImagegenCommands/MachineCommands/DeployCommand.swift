@@ -140,7 +140,7 @@ struct DeployCommand: RolloutCommand {
       decisions: rollout.decisions)
   }
 
-  /// Sets a release or the secrets as the rollout's goal, with the options for downgrades, kept lines and data.
+  /// Makes the rollout send a release or only secrets, and applies options such as `--resume` and `--restore`.
   func configure(_ settings: inout DeploymentOptions, for fleet: ConnectedFleet) {
     settings.goal = payload == .secrets ? .secrets : .release
     settings.isResuming = payload == .lastBuild
@@ -150,7 +150,7 @@ struct DeployCommand: RolloutCommand {
     settings.directoriesToSetAside = directoriesToSetAside
   }
 
-  /// Throws a usage error if the option `mode` is combined with an option of `deploy` that is not allowed.
+  /// Throws a usage error if the option `mode`, such as `resume`, comes with a `deploy` option outside `allowed`.
   static func validateOptions(in arguments: ParsedArguments, forMode mode: String, allowing allowed: [String])
     throws
   {
@@ -159,7 +159,7 @@ struct DeployCommand: RolloutCommand {
     }
   }
 
-  /// Returns the payload that `--resume` or `--secrets-only` selects, and rejects the options that do not apply to it.
+  /// Returns whether to send a new release, the last build or only secrets, and rejects options that do not apply.
   private static func parsePayload(_ arguments: ParsedArguments) throws -> RolloutPayload {
     if arguments.flag("resume") {
       let buildOptions = ["offline", "signatures", "rebuild", "variation"]

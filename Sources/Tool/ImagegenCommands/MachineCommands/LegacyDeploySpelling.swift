@@ -41,7 +41,7 @@ enum LegacyDeploySpelling: String, CaseIterable {
     return (try spelling.makeCommand(session), notes)
   }
 
-  /// Creates the command that this option stands for, with the operands of `deploy` as its nodes.
+  /// Creates the command that the option stands for, such as `restart` for `deploy --restart`, on the same nodes.
   ///
   /// In this spelling, only rollouts and installations ask for confirmation. The others need `--yes`.
   private func makeCommand(_ session: Session) throws -> any MachineCommand {

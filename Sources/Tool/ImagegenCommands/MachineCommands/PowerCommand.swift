@@ -47,7 +47,7 @@ struct PowerCommand: MachineCommand {
       help: "PXE directory, as DIR or [USER@]HOST:DIR; the plan shows what it would wipe"),
   ]
 
-  /// Returns the specification of a subcommand that switches machines, with the options that all of them share.
+  /// Returns the specification of `power on`, `power off` or `power reset`, with the options that they share.
   private static func changeSpec(
     _ name: String, summary: String, discussion: String, options: [OptionSpec], example: CommandSpec.Example
   ) -> CommandSpec {

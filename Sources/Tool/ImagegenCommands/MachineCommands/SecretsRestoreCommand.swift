@@ -51,7 +51,7 @@ struct SecretsRestoreCommand: RolloutCommand {
       decisions: rollout.decisions)
   }
 
-  /// Sets the previous values of the secrets as the rollout's goal, or throws if the fleet lacks one of the secrets.
+  /// Makes the rollout restore the previous values of the named secrets, or throws if the fleet lacks one of them.
   func configure(_ settings: inout DeploymentOptions, for fleet: ConnectedFleet) throws {
     settings.goal = .secrets
     settings.secrets.restored = try fleet.model.resolveSecrets(secrets.names)

@@ -7,7 +7,7 @@ extension NodeOperands {
     try select(in: session.profiles, places: session.places, reading: reading)
   }
 
-  /// Returns the arguments that select the same nodes again. They name an implied fleet, as `--yes` requires that.
+  /// Returns the arguments that select the same nodes again. If none were typed, it names the fleet, for `--yes`.
   func repeatedArguments(for part: FleetSelection.Part) -> [String] {
     isImplied ? [part.fleetName] : words
   }

@@ -7,7 +7,7 @@ internal import Pipeline
 
 /// The options that shape the steps of a rollout. An option that a command does not declare keeps its default.
 struct RolloutOptions {
-  /// Returns the declarations of these options, except for `--replace-key`, in the order of the help.
+  /// Returns the declarations of `--canary` and the other rollout options, except `--replace-key`, in help order.
   static func specs(includingOffline: Bool) -> [OptionSpec] {
     var specs: [OptionSpec] = [
       OptionSpec("canary", .one("NODE"), help: "change this node first"),
@@ -63,7 +63,7 @@ struct RolloutOptions {
   /// The options that only a repetition of the same command needs.
   private(set) var repeatedArguments: [String] = []
 
-  /// The `--without` options, which are the only decisions that apply to a command without steps.
+  /// The `--without` options, which are the only `decisions` that `secrets adopt` and `secrets recover` accept.
   var exclusions: [CommandSuggestions.PersistentOption] { excludedNodes.map { ("without", $0) } }
 
   init(excludedNodes: [String] = [], interruptedGroups: [String] = []) {
@@ -106,7 +106,7 @@ struct RolloutOptions {
     if !replacedKeys.isEmpty { try selection.requireOneFleet(for: "--replace-key") }
   }
 
-  /// Looks up the names in these options in a fleet, and returns the settings from which its plan is made.
+  /// Looks up the nodes, groups and secrets that the options name, and returns the settings for planning a rollout.
   ///
   /// - Parameter configure: Adds the settings that are specific to the command.
   func resolve(

@@ -3,7 +3,7 @@ internal import DiskGuard
 
 /// The options that say which disks an installation may wipe, and for how long: `--wipe` and `--expires`.
 struct WipeOptions {
-  /// Returns the declarations of both options.
+  /// Returns the declarations of `--wipe` and `--expires`.
   ///
   /// - Parameter helpPrefix: The start of each help text, such as `with --format iso: `.
   static func specs(helpPrefix: String = "", defaultExpiry: String) -> [OptionSpec] {

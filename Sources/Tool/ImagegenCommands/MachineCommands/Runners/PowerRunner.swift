@@ -71,7 +71,7 @@ final class PowerRunner {
     try validateInterruptedGroups()
   }
 
-  /// Asks the boot server and the BMCs for the state of each machine, and returns the BMCs' answers.
+  /// Asks the boot server what each machine would boot and its BMC whether it is on. Returns the BMCs' answers.
   nonisolated(nonsending) func queryMachines() async throws -> BMCSurvey {
     if let warning = options.bootRoot?.warning { Console.warn(warning) }
     for (index, boot) in try await readNetworkBoots().enumerated() { machines[index].networkBoot = boot }
@@ -143,7 +143,7 @@ final class PowerRunner {
     return decision.isAccepted
   }
 
-  /// Throws if a machine has been armed or disarmed on the boot server since the plan was made.
+  /// Throws if a machine's permission to wipe its disks has changed on the boot server since the plan was made.
   private nonisolated(nonsending) func requireUnchangedArming() async throws {
     let boots = try await readNetworkBoots()
     for (machine, boot) in zip(machines, boots) where boot?.nonce != machine.networkBoot?.nonce {
@@ -193,7 +193,7 @@ final class PowerRunner {
     return report.rolloutStatus
   }
 
-  /// Prints the step of each machine, and the disks that a network boot would wipe.
+  /// Prints the planned power change of each machine, and the disks that a network boot would wipe.
   private func showPlan() throws {
     var plan = table
     if !disksToWipe.isEmpty { plan += "A start from the network wipes these disks:\n" + disksToWipe.table }

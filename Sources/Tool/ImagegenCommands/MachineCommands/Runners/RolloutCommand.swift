@@ -14,7 +14,7 @@ protocol RolloutCommand: MachineCommand {
   /// Returns the command line that makes the same plan for one fleet again.
   func repeatedCommand(for part: FleetSelection.Part) -> RepeatedCommand
 
-  /// Sets the goal of the rollout, and any other settings that only this command has.
+  /// Sets what the rollout does, such as a restart or a rollback, and any other settings that only this command has.
   func configure(_ settings: inout DeploymentOptions, for fleet: ConnectedFleet) throws
 }
 

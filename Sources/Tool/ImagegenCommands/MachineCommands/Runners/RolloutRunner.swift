@@ -50,7 +50,7 @@ struct RolloutRunner {
   /// Returns a report's warnings, except for the two that only `check` shows.
   ///
   /// A rollout runs the build steps that it needs, and no edit ends the warning about an app that can share its data
-  /// with its twin.
+  /// with the second instance that `try-first` starts.
   private static func relevantWarnings(in report: Report) -> Report {
     let omittedCodes = [ShippingRules.notBuilt.code, OutageRules.sharedData.code]
     return report.only(.warning).filter { !omittedCodes.contains($0.code) }
@@ -120,7 +120,7 @@ struct RolloutRunner {
     return (try await deployer.plan(settings, isOffline: false, progress: session.progressLog), nil)
   }
 
-  /// Executes a confirmed plan, and passes the result to the fleet's hook even if the rollout fails.
+  /// Executes a confirmed plan, and passes the result to the fleet's hook program even if the rollout fails.
   private nonisolated(nonsending) func execute(
     _ plan: DeploymentPlan, with deployer: Deployer, hook: RolloutHook?
   ) async throws -> Report {
