@@ -6,7 +6,7 @@ internal import InstallerCalls
 final class IdentityChecks: NodeCheck {
   func run() throws(InstallerError) {
     try checkSequence()
-    if let confirmation = try Confirmation.loadPending(in: tree), let active, !inspection.isAlreadyActive {
+    if let confirmation = try PendingConfirmation.load(in: tree), let active, !inspection.isAlreadyActive {
       inspection.findings.append(confirmation.pendingError(releaseTitle: active.title))
     }
     try checkNodeName()

@@ -16,7 +16,8 @@ enum ConfirmationUnit {
   ]
 
   /// Installs and starts the unit that rolls the release back unless it is confirmed, even if this process dies.
-  static func arm(for confirmation: Confirmation, in context: InstallerContext) throws(InstallerError) {
+  static func arm(for confirmation: PendingConfirmation, in context: InstallerContext) throws(InstallerError)
+  {
     let tree = context.tree
     let program = try findProgram(in: tree)
     if context.isRunningSystem, context.options.managesUnits {
@@ -25,7 +26,7 @@ enum ConfirmationUnit {
     let hasChanged = try install(in: tree, program: program)
     try confirmation.write(to: tree)
     guard context.options.managesUnits else { return }
-    _ = ignoringIOErrors { () throws(InstallerError) in try Confirmation.startCountdown(in: tree) }
+    _ = ignoringIOErrors { () throws(InstallerError) in try PendingConfirmation.startCountdown(in: tree) }
     if hasChanged { try context.serviceManager.run(["daemon-reload"], failureCode: .manager) }
     try context.serviceManager.run(["restart", name], failureCode: .manager)
   }

@@ -35,7 +35,7 @@ struct UnconfirmedRollback {
   func runAfterCountdown() throws(InstallerError) -> ExitCode {
     while try tree.status(NodePaths.unconfirmed) != nil {
       // There is no countdown right after a boot, or while the release is not active yet.
-      let remaining = try Confirmation.loadPending(in: tree)?.remainingMilliseconds(in: tree) ?? 0
+      let remaining = try PendingConfirmation.load(in: tree)?.remainingMilliseconds(in: tree) ?? 0
       if remaining == 0, let status = try runIfExpired() { return status }
       tree.calls.pause(
         milliseconds: remaining == 0 ? Self.pollMilliseconds : min(Self.pollMilliseconds, remaining))
@@ -49,7 +49,7 @@ struct UnconfirmedRollback {
     var hasTimeLeft = false
     do throws(InstallerError) {
       let status = try access.run { _ throws(InstallerError) in
-        guard let confirmation = try Confirmation.loadPending(in: tree) else {
+        guard let confirmation = try PendingConfirmation.load(in: tree) else {
           // The release was confirmed, or its run was interrupted before the switch.
           if context.unsettledUnits.isEmpty { return .done }
           return activation.ensureRunning(try context.releases.loadActive())
@@ -65,7 +65,7 @@ struct UnconfirmedRollback {
   }
 
   /// Returns the milliseconds that are left to confirm, after renewing the countdown if the node has rebooted.
-  private func resumeCountdown(of confirmation: Confirmation) throws(InstallerError) -> Int {
+  private func resumeCountdown(of confirmation: PendingConfirmation) throws(InstallerError) -> Int {
     if let remaining = try confirmation.remainingMilliseconds(in: tree) { return remaining }
     return try confirmation.renewAfterReboot(in: tree)
   }

@@ -14,7 +14,7 @@ struct ConfirmJob {
     try ExclusiveAccess(context: context).runOnInstalledNode { () throws(InstallerError) in
       defer { context.releases.refillDiskReserve() }
       let release = try loadNamedRelease()
-      if try Confirmation.loadPending(in: tree) != nil { try confirm(release) }
+      if try PendingConfirmation.load(in: tree) != nil { try confirm(release) }
       context.console.log(.info, "\(release.title) is confirmed")
       return .done
     }
@@ -35,7 +35,7 @@ struct ConfirmJob {
 
   /// Removes the pending confirmation and ends the transaction. After the first step the release stays, whatever fails.
   private func confirm(_ release: InstalledRelease) throws(InstallerError) {
-    try Confirmation.clear(in: tree)
+    try PendingConfirmation.clear(in: tree)
     do throws(InstallerError) {
       try Recovery.recoverIfFailing(in: tree) { () throws(InstallerError) in
         try Recovery.finishConfirmedTransaction(in: tree)

@@ -24,7 +24,7 @@ struct RollbackJob {
     return try ExclusiveAccess(context: context).run { _ throws(InstallerError) in
       defer { context.releases.refillDiskReserve() }
       if let name = options.target { return try rollBack(toReleaseNamed: name) }
-      if try Confirmation.loadPending(in: tree) != nil { return try unconfirmedRollback.run() }
+      if try PendingConfirmation.load(in: tree) != nil { return try unconfirmedRollback.run() }
       if options.requiresUnconfirmedRelease { return .done }
       return try rollBackToPreviousRelease()
     }
@@ -52,7 +52,7 @@ struct RollbackJob {
       throw InstallerError(.layout, "this node keeps no release \(name)", help: Self.listHelp)
     }
     if target === history[0] { return activation.ensureRunning(target) }
-    guard try Confirmation.loadPending(in: tree) != nil else {
+    guard try PendingConfirmation.load(in: tree) != nil else {
       return try rollBack(to: target, history: history, previousID: nil)
     }
     _ = try unconfirmedRollback.run()

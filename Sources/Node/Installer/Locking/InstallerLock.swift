@@ -55,7 +55,7 @@ struct InstallerLock {
   private func hasUnfinishedWork() throws(InstallerError) -> Bool {
     let hasOpenTransaction = try tree.status(NodePaths.transactionLog) != nil
     let hasUnsettledUnits = try tree.status(NodePaths.unsettledUnits) != nil
-    if hasOpenTransaction, try Confirmation.loadPending(in: tree) == nil { return true }
+    if hasOpenTransaction, try PendingConfirmation.load(in: tree) == nil { return true }
     return hasUnsettledUnits
   }
 }

@@ -51,14 +51,14 @@ struct ReleaseStore {
   ///
   /// An unconfirmed release is left out, because it may be gone by the time that its files are needed.
   func loadKeptBlobs() throws(InstallerError) -> KeptBlobs {
-    let unconfirmedID = try Confirmation.loadPending(in: tree)?.releaseID
+    let unconfirmedID = try PendingConfirmation.load(in: tree)?.releaseID
     return KeptBlobs(
       tree: tree, releases: try loadHistory().filter { $0.id != unconfirmedID }, digests: context.digests)
   }
 
   /// Throws if the active release awaits its confirmation. Nothing is installed over a release that may be rolled back.
   func requireNoPendingConfirmation() throws(InstallerError) {
-    guard let confirmation = try Confirmation.loadPending(in: tree) else { return }
+    guard let confirmation = try PendingConfirmation.load(in: tree) else { return }
     throw confirmation.pendingError(releaseTitle: try loadActiveTitle())
   }
 

@@ -10,7 +10,7 @@ final class NodeState {
   /// Whether another run is in progress or was interrupted.
   let otherRun: InstallerLock.RunState
   let sequenceFloor: Int
-  let confirmation: Confirmation?
+  let confirmation: PendingConfirmation?
   let lease: Lease?
   let idleUnits: [(name: String, state: String)]
   /// The node's keys, or `nil` if it has none and needs none, because it has never had a bundle.
@@ -27,7 +27,7 @@ final class NodeState {
     otherRun = try InstallerLock(tree: tree).readRunState()
     sequenceFloor = try ReleaseTransaction.readSequenceFloor(in: tree)
     confirmation =
-      ignoringIOErrors { () throws(InstallerError) in try Confirmation.loadPending(in: tree) } ?? nil
+      ignoringIOErrors { () throws(InstallerError) in try PendingConfirmation.load(in: tree) } ?? nil
     lease = ignoringIOErrors { () throws(InstallerError) in try Lease.loadCurrent(in: tree) } ?? nil
     idleUnits = context.isRunningSystem ? IdleUnits(context: context).find(in: active) : []
     keys = Self.loadKeys(areRequired: active != nil, in: context)

@@ -10,16 +10,16 @@ enum Recovery {
   /// A transaction that waits for a confirmation stays open.
   static func run(in tree: NodeTree) throws(InstallerError) -> RecoveryOutcome {
     guard let records = try TransactionLog(tree).readRecords() else {
-      try Confirmation.clear(in: tree)
+      try PendingConfirmation.clear(in: tree)
       ConfirmationUnit.removeTemporaryFile(from: tree)
       return .noTransaction
     }
-    if try Confirmation.loadPending(in: tree) != nil {
+    if try PendingConfirmation.load(in: tree) != nil {
       // A confirmation and a rollback both do this again, and a failure must prevent neither.
       _ = ignoringIOErrors { () throws(InstallerError) in try moveWrittenFiles(in: tree) }
       return .unconfirmed
     }
-    try Confirmation.clear(in: tree)
+    try PendingConfirmation.clear(in: tree)
     DiskReserve(tree: tree).enable()
     let transaction = ReleaseTransaction(tree)
     // A crash may have left these incomplete. Creating them again takes no more space than this frees.

@@ -35,7 +35,7 @@ final class ReleaseSwitch {
     hiding hiddenNames: [String: String] = [:]
   ) throws(InstallerError) {
     if let seconds = activation.options.confirmationSeconds {
-      try ConfirmationUnit.arm(for: Confirmation(releaseID: new.id, seconds: seconds), in: context)
+      try ConfirmationUnit.arm(for: PendingConfirmation(releaseID: new.id, seconds: seconds), in: context)
     }
     try transaction.begin(
       from: old, to: new, stagesRelease: stagesRelease, settingAside: foreignFiles, hiding: hiddenNames,
@@ -132,7 +132,7 @@ final class ReleaseSwitch {
 
   /// Restarts the countdown, and tells the operator how to keep the release.
   private func requestConfirmation(within seconds: Int) {
-    _ = ignoringIOErrors { () throws(InstallerError) in try Confirmation.startCountdown(in: tree) }
+    _ = ignoringIOErrors { () throws(InstallerError) in try PendingConfirmation.startCountdown(in: tree) }
     let shortID = new.id.prefix(InstalledRelease.shortIDLength)
     console.log(
       .warning,

@@ -46,7 +46,7 @@ public struct FleetEjection: DecommissionPlan {
 
   /// Reports the nodes that cannot be ejected because they have placeholder addresses or run NixOS.
   private static func profileFindings(for nodes: [FleetNode]) -> Report {
-    var report = NodeCheck.placeholderFindings(of: nodes)
+    var report = NodeStateCheck.placeholderFindings(of: nodes)
     for node in nodes where node.system.isWholeSystem {
       report.merge(
         node.finding(

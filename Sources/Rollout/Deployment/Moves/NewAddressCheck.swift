@@ -59,7 +59,7 @@ struct NewAddressCheck {
 
   /// Returns a problem if the address's node, which has not answered, is unselected and running nodes need the address.
   private func problemWithoutAnswer() -> Problem? {
-    // `NodeCheck` reports a selected node that does not answer.
+    // `NodeStateCheck` reports a selected node that does not answer.
     guard !plan.options.nodes.contains(owner.name),
       newAddress.replacesAnother || newAddress.affectsRunningPeer
     else { return nil }

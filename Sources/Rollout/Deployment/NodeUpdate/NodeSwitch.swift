@@ -62,8 +62,10 @@ struct NodeSwitch: NodeOperation {
     let result: NodeCommand.Ending
     do throws(ConnectionFailure) {
       result = try await shell.run(commands, on: node.host) { outcome in
-        guard outcome.isDone, !hasLease.withLock({ exchange(&$0, with: true) }) else { return }
-        log(step.announcement)
+        // The first command that succeeds is the one that renews the lease.
+        guard outcome.isDone else { return }
+        let hadLease = hasLease.withLock { exchange(&$0, with: true) }
+        if !hadLease { log(step.announcement) }
       }
     } catch {
       // A switch that takes the network away may cut off the answer to its own start.
@@ -71,7 +73,8 @@ struct NodeSwitch: NodeOperation {
       return Report()
     }
     for failure in result.tolerated { context.logHistoryError(failure.message, on: node) }
-    return result.index == 0
+    let stoppedAtLease = result.index == 0
+    return stoppedAtLease
       ? context.leaseFindings(for: result.outcome, on: node)
       : context.findings(for: result.outcome, on: node, message: "cannot start the update")
   }

@@ -52,7 +52,7 @@ struct FactGatherer {
   /// nothing.
   mutating func gatherNodeState(isOffline: Bool) async throws {
     // No node is contacted while addresses are still those of an example.
-    if !isOffline, !NodeCheck.placeholderFindings(of: facts.nodes).hasErrors { try await takeSnapshot() }
+    if !isOffline, !NodeStateCheck.placeholderFindings(of: facts.nodes).hasErrors { try await takeSnapshot() }
     facts.trustFindings = try await loadSecrets()
     guard facts.isTrusted else { return }
     if let snapshot = facts.snapshot {
@@ -103,7 +103,7 @@ struct FactGatherer {
   /// The nodes whose state the plan needs.
   private var nodesToQuery: [FleetNode] {
     guard options.goal == .rollback, options.rollbackDestination == .beforeLastRollout,
-      !NodeCheck.placeholderFindings(of: fleet.nodes).hasErrors
+      !NodeStateCheck.placeholderFindings(of: fleet.nodes).hasErrors
     else { return facts.nodes }
     // Any node may be the only one that knows the last rollout.
     return fleet.nodes.filter { !options.excludedNodes.contains($0.name) || !$0.groups.isEmpty }

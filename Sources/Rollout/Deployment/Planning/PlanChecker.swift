@@ -24,8 +24,10 @@ struct PlanChecker {
   }
 
   /// Returns the findings of each check. To add a check, add a line to this list.
+  ///
+  /// If NixOS systems must be built, the checks also run once before that, without system previews and data facts.
   private func runChecks() -> [Report] {
-    let nodeFindings = NodeCheck(plan: plan, suggestions: suggestions, runName: facts.runName).report
+    let nodeFindings = NodeStateCheck(plan: plan, suggestions: suggestions, runName: facts.runName).report
     let sequenceFindings = SequenceCheck(plan: plan, suggestions: suggestions).report
     let availability = AvailabilityCheck(plan: plan, fleet: fleet, suggestions: suggestions)
     return [
@@ -46,7 +48,7 @@ struct PlanChecker {
       availability.newGroupFindings,
       availability.lastNodeFindings,
       SecretCheck(plan: plan, fleet: fleet, suggestions: suggestions).report,
-      NodeCheck.placeholderFindings(of: plan.nodes),
+      NodeStateCheck.placeholderFindings(of: plan.nodes),
       checkLeaders(),
       DistributionCheck(plan: plan, isInLab: facts.fleet.secrets.isOfLab, suggestions: suggestions).report,
       checkData(),

@@ -36,7 +36,7 @@ public struct StoreRecovery: Sendable {
     var nodes = fleet.nodes.filter { !options.excludedNodes.contains($0.name) }
     nodes.loadSecrets(from: nodes.readContents(of: fleet.secrets))
     keys = try CheckoutKeys(fleet.secrets)
-    report = NodeCheck.placeholderFindings(of: nodes)
+    report = NodeStateCheck.placeholderFindings(of: nodes)
     snapshot = report.hasErrors ? FleetSnapshot() : await FleetSnapshot(querying: nodes, shell: fleet.shell)
     let selectedNodes = nodes.filter { options.nodes.contains($0.name) }
     reader = NodeSecretReader(nodes: selectedNodes, snapshot: snapshot, fleet: fleet)

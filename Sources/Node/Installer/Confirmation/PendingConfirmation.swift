@@ -6,7 +6,7 @@ internal import InstallerCalls
 /// The release's transaction stays open until then, so nothing of the previous release is gone, and the rollback is that
 /// of any interrupted run. Removing the record confirms the release. Time is measured by the monotonic clock, which
 /// restarts with each boot: the first reboot grants the time once more, and the next one grants none.
-struct Confirmation {
+struct PendingConfirmation {
   let releaseID: String
   /// The time that the operator has to confirm.
   let seconds: Int
@@ -16,7 +16,7 @@ struct Confirmation {
   private var encoded: [UInt8] { Array("\(releaseID) \(seconds)\(isRenewed ? " again" : "")\n".utf8) }
 
   /// Returns the confirmation that the active release is waiting for, if any.
-  static func loadPending(in tree: NodeTree) throws(InstallerError) -> Confirmation? {
+  static func load(in tree: NodeTree) throws(InstallerError) -> PendingConfirmation? {
     guard let bytes = try tree.read(NodePaths.unconfirmed, limit: 256), let confirmation = decode(bytes),
       try InstalledRelease.readID(at: NodePaths.current, in: tree) == confirmation.releaseID,
       try tree.status(NodePaths.transactionLog) != nil
@@ -45,12 +45,12 @@ struct Confirmation {
   }
 
   /// Parses a record of the form `RELEASE SECONDS [again]`, or returns `nil` if it is malformed.
-  private static func decode(_ bytes: [UInt8]) -> Confirmation? {
+  private static func decode(_ bytes: [UInt8]) -> PendingConfirmation? {
     let fields = bytes.split { $0 == ASCII.space || $0 == ASCII.newline }.map {
       String(decoding: $0, as: UTF8.self)
     }
     guard fields.count >= 2, let seconds = Int(fields[1]), seconds >= 0 else { return nil }
-    return Confirmation(releaseID: fields[0], seconds: seconds, isRenewed: fields.count > 2)
+    return PendingConfirmation(releaseID: fields[0], seconds: seconds, isRenewed: fields.count > 2)
   }
 
   // MARK: The countdown
@@ -78,7 +78,7 @@ struct Confirmation {
   /// Restarts the countdown after the first reboot. Returns the milliseconds that are left, which is 0 after a later one.
   func renewAfterReboot(in tree: NodeTree) throws(InstallerError) -> Int {
     guard !isRenewed else { return 0 }
-    let renewed = Confirmation(releaseID: releaseID, seconds: seconds, isRenewed: true)
+    let renewed = PendingConfirmation(releaseID: releaseID, seconds: seconds, isRenewed: true)
     try tree.writeAtomically(renewed.encoded, to: NodePaths.unconfirmed, isDurable: true)
     try Self.startCountdown(in: tree)
     return seconds * 1000

@@ -6,7 +6,7 @@ internal import NodeConnections
 internal import RolloutPlanning
 
 /// Checks each node of a plan by itself: whether it can be reached, and whether it can take its step.
-struct NodeCheck {
+struct NodeStateCheck {
   let plan: DeploymentPlan
   let suggestions: CommandSuggestions
   /// The name under which this operator holds leases.
