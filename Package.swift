@@ -550,7 +550,7 @@ let package = Package(
       ]),
     tests(of: "Rollout/RolloutPlanning", ["Diagnostics", "FleetModel", "SeededRandom"]),
     tests(of: "Rollout/NodeConnections", ["Bundles", "Diagnostics", "Encodings", "Host", "Requirements"]),
-    tests(of: "Rollout/FleetAccess", ["FleetModel"]),
+    tests(of: "Rollout/FleetAccess", ["FleetModel", "NodeConnections"]),
     tests(of: "Rollout/RemoteCommands"),
     tests(
       of: "Rollout/Deployment",

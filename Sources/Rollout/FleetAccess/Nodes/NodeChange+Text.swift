@@ -6,8 +6,11 @@ extension NodeChange.Commit {
   public var text: String { id.prefix(12) + (isDirty ? "-dirty" : "") }
 
   /// Returns whether `name` is an abbreviation of this commit, with `-dirty` exactly if the commit is dirty.
+  ///
+  /// As in git, an abbreviation has at least four digits. Otherwise the version `3` would name one commit in sixteen.
   public func matches(name: String) -> Bool {
-    name.hasSuffix("-dirty") == isDirty && id.hasPrefix(name.prefix { $0 != "-" })
+    let digits = name.prefix { $0 != "-" }
+    return digits.count >= 4 && id.hasPrefix(digits) && name.hasSuffix("-dirty") == isDirty
   }
 }
 
