@@ -46,8 +46,8 @@ struct SpaceOverview {
           help: cleanupHelp(for: path, duOption: "-h"))
       } else if Self.isNearlyExhausted(space.inodes, limit: Self.lowInodeLimit) {
         let freeInodes = countPhrase(space.inodes.free, noun: "inode")
-        addWarning(
-          about: path, problem: "has \(freeInodes) free", help: cleanupHelp(for: path, duOption: "--inodes"))
+        let help = cleanupHelp(for: path, duOption: "--inodes")
+        addWarning(about: path, problem: "has \(freeInodes) free", help: help)
       }
     }
   }
