@@ -53,7 +53,8 @@ final class ParsedArguments {
   /// Returns the command that the line names, and throws if it is missing or unknown.
   func commandName() throws(InstallerError) -> CommandName {
     guard let text = positionals.first else { throw InstallerError(.usage, "missing command") }
-    guard let name = CommandName(rawValue: text) else {
+    // `init(rawValue:)` would seed a hash table, and early in a boot the kernel may block until it has random bytes.
+    guard let name = CommandName.allCases.first(where: { $0.rawValue == text }) else {
       throw InstallerError(.usage, "unknown command '\(text)'")
     }
     return name

@@ -22,7 +22,7 @@ enum NodePaths {
   static let previous: String = "etc/imagegen/previous"
   /// The pointer to a release that was written ahead of its installation.
   static let staged: String = "etc/imagegen/staged"
-  /// The record of a pending `PendingConfirmation`.
+  /// The record of a `PendingConfirmation`.
   static let unconfirmed: String = "etc/imagegen/unconfirmed"
   /// The directory with the units, manifest and signatures of each release.
   static let sets: String = "etc/imagegen/sets"
