@@ -132,6 +132,13 @@ import Testing
     }
   }
 
+  @Test func `the help for a confirmation without a fleet keeps the other options`() throws {
+    try Workplace.with { place in
+      let outcome = try Cluster(place).run("deploy --resume -y")
+      #expect(outcome.status == 2 && outcome.text.contains("` with the same options"), "\(outcome)")
+    }
+  }
+
   @Test func `a damaged record of the last rollout is reported, and stops only a resumption`() throws {
     try Workplace.with { place in
       let cluster = try Cluster(place)

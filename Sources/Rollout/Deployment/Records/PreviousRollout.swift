@@ -24,7 +24,8 @@ struct PreviousRollout: Sendable {
       guard !isResuming else {
         throw CommandFailure(
           status: .findings, message: "\(path) is damaged, so the last rollout cannot be resumed",
-          help: "run `\(suggestions.command(.deploy))` for a new plan")
+          help: "check in `\(suggestions.command(.history))` why it stopped, then "
+            + "run `\(suggestions.command(.deploy))` for a new plan")
       }
       addDamageWarning(path: path)
     }
@@ -64,6 +65,8 @@ struct PreviousRollout: Sendable {
       Diagnostic(
         HistoryRules.damagedRecord,
         "\(path) is damaged, so this plan may miss nodes or tasks of the last rollout", at: nil,
-        help: "compare the plan with `\(suggestions.command(.history))`, then run `rm \(shellWord(path))`"))
+        help:
+          "check in `\(suggestions.command(.history))` whether it finished; if this warning appears again, "
+          + "run `rm \(shellWord(path))`"))
   }
 }

@@ -57,7 +57,7 @@ struct NodeOperands {
       profiles: Session(arguments).profiles, operands: [], reading: .salvaging)
     let names: [String] = all?.parts.map(\.context.fleet.name.value.description) ?? []
     let operands: String = names.count == 1 ? form.replacing("FLEET", with: names[0]) : form
-    return "run `\(OfferedCommand(typed: arguments.verb, [operands]))` with --yes"
+    return "run `\(OfferedCommand(typed: arguments.verb, [operands]))` with the same options"
   }
 
   /// For a command whose operands are nodes or fleets.
