@@ -39,12 +39,12 @@ import Testing
     }
   }
 
-  @Test func `a dynamically linked installer stays out of the flake, with a warning`() throws {
+  @Test func `a dynamically linked installer stays out of the flake, with a note`() throws {
     try Workplace.with { original in
       let place = try original.withProgramAlone()
       try place.copy("/bin/bash", to: place.folder + "/programs/imagegen-install")
       let errors = try place.require("build", "node01").errors
-      #expect(errors.contains("warning[NX020]") && errors.contains("is a debug build"), "\(errors)")
+      #expect(errors.contains("note[NX020]") && errors.contains("is a debug build"), "\(errors)")
       #expect(try place.files("out").filter { $0.hasSuffix("/imagegen-install") } == [])
     }
   }
