@@ -37,14 +37,6 @@ import Testing
     try place.text("pxe/current/http/mac/52-54-00-00-01-01.ipxe")
   }
 
-  @Test func `a dynamically linked installer is refused`() throws {
-    try with { place in
-      let outcome = try place.run(["publish", "plasmacloud/node01", "--installer", "/bin/sh"] + Self.source)
-      #expect(outcome.status == 3 && outcome.errors.contains("/bin/sh is not a static program"), "\(outcome)")
-      #expect(try HostFile.status(place.folder + "/pxe/current") == nil)
-    }
-  }
-
   @Test func `-y confirms the wipe of boot arm`() throws {
     try with { workplace in
       _ = try publish(workplace, "plasmacloud/node01")

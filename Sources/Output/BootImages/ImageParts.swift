@@ -46,7 +46,6 @@ enum ImageParts {
   static func gather(
     _ source: KernelSource, set: DriverSet, firmware: [String], wanted: [String], installer: String?
   ) throws(CommandFailure) -> Gathered {
-    if let installer { try checkIsStatic(installerAt: installer) }
     do throws(HostError) {
       guard let busybox = busybox else {
         throw HostError(operation: "find", path: "busybox (package busybox-static)", errno: 2)
@@ -95,22 +94,6 @@ enum ImageParts {
       throw CommandFailure(
         status: .environment, message: "cannot build the boot image: \(error.message)",
         help: ImagePackages.help)
-    }
-  }
-
-  /// Throws an error if the installer needs shared libraries, as a debug build does. A boot image does not have them.
-  private static func checkIsStatic(installerAt path: String) throws(CommandFailure) {
-    let libraries: [String]
-    do throws(HostError) {
-      libraries = try HostLibraries.of(WorkingFolder().absolute(path))
-    } catch {
-      throw .environment(error)
-    }
-    guard libraries.isEmpty else {
-      throw CommandFailure(
-        status: .environment,
-        message: "\(path) is not a static program, so the node could not install its release",
-        help: "use --installer with the imagegen-install of a release build")
     }
   }
 
