@@ -49,7 +49,7 @@ import Testing
     print('searched', *sorted(needles))
     """#
 
-  @Test(.requires(.python)) func secretsAreOnlyInWhatIsDelivered() throws {
+  @Test(.requires(.openSSL, .python)) func secretsAreOnlyInWhatIsDelivered() throws {
     try Workplace.with { place in
       try place.mint()
       // What is said goes into the search as well.
@@ -83,7 +83,7 @@ import Testing
   }
 
   /// A node gets its own keys and no other's.
-  @Test(.requires(.python)) func nodesGetTheirOwnSecrets() throws {
+  @Test(.requires(.openSSL, .python)) func nodesGetTheirOwnSecrets() throws {
     try Workplace.with { place in
       try place.mint()
       try place.require("build", "--all")

@@ -1,5 +1,6 @@
 import Digests
 import Host
+import Requirements
 import Testing
 
 /// Profiles that pass `check` give nodes that start and reach each other, or are refused at their line.
@@ -168,7 +169,8 @@ import Testing
     #expect(built.files.contains("ata-A") && built.files.contains("ata-B"), "\(built)")
   }
 
-  @Test func `a disko file is parsed, brings its imports, and decides where the loader goes`() throws {
+  @Test(.requires(.nix))
+  func `a disko file is parsed, brings its imports, and decides where the loader goes`() throws {
     var lab = Lab(
       isNixOS: true, node: "disk: disks.nix",
       files: [

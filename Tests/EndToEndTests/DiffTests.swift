@@ -175,7 +175,7 @@ import Testing
 
   /// Both decide it for themselves: one from two trees of results, the other on the node.
   @Test(
-    .requires(.rootOrNamespaces),
+    .requires(.rootOrNamespaces, .systemd),
     arguments: [
       // A version alone restarts nothing; another unit does, and so does a file that the unit reads.
       (nil, []), (("unit-name: membershipd-cluster", "unit-name: membershipd"), ["membershipd.service"]),

@@ -80,7 +80,7 @@ import Testing
     let script = """
       set -e; rm -rf mnt; mkdir -m 755 mnt mnt/etc mnt/etc/ssh mnt/etc/nixos mnt/var mnt/var/lib
       tar -C "$1" -cpf- . | tar -C mnt -xf- --no-same-owner
-      find mnt -type d ! -perm 755 -o -type f ! -perm 600 ! -perm 644 -o -type l -o ! -user root
+      find mnt -type d ! -perm 755 -o -type f ! -perm 600 ! -perm 644 -o -type l -o ! -user "$(id -u)"
       """
     let moved = Outcome(
       try HostProgram.run(["sh", "-c", script, "sh", "out/" + staged], directory: place.folder))

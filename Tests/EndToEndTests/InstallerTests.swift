@@ -4,7 +4,7 @@ import Requirements
 import Testing
 
 /// The bundle of a fresh build, taken to a node's root by the built installer.
-@Suite(.requires(.rootOrNamespaces)) struct InstallerTests {
+@Suite(.requires(.rootOrNamespaces, .systemd)) struct InstallerTests {
   @Test func aNodeTakesTheBundleOfABuild() throws {
     try Workplace.with { place in
       try place.require("secrets", "unibus")

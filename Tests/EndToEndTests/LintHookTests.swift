@@ -62,7 +62,7 @@ import Testing
   }
 
   /// Every command of the workflow, in its order, in a repository as it expects one.
-  @Test(.requires(.pythonYAML)) func theWorkflowsCommandsRun() throws {
+  @Test(.requires(.curl, .pythonYAML)) func theWorkflowsCommandsRun() throws {
     try Workplace.with { place in
       try write("[Service]\nExecStart=/bin/true\nRestrat=always\n", place, "repo/units/a.service")
       let read = try HostProgram.run([

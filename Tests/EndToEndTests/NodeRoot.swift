@@ -14,7 +14,8 @@ struct NodeRoot {
     let texts = [
       "etc/os-release": "ID=debian\nVERSION_ID=\"12\"\n", "etc/hostname": "homer\n",
       // Numbers that whoever runs the tests has, in a user namespace or not.
-      "etc/passwd": "root:x:0:0::/root:/bin/sh\nunibus:x:0:0::/:/bin/false\n", "etc/group": "root:x:0:\n",
+      "etc/passwd": "root:x:0:0::/root:/bin/sh\nunibus:x:0:0::/:/bin/false\n",
+      "etc/group": "root:x:0:\nunibus:x:0:\n",
     ]
     for (path, text) in texts { try HostFile.write(Array(text.utf8), to: root + "/" + path, mode: 0o644) }
     for program in ["curl", "env", "python3", "sh"] {

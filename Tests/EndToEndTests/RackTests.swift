@@ -133,7 +133,7 @@ import Testing
     }
   }
 
-  @Test(.requires(.cpio))
+  @Test(.requires(.cpio, .shellcheck))
   func `the installer's scripts pass shellcheck, and a kernel argument stays text`() throws {
     try with { rack in
       try rack.node("a1", 1, "kernel: {arguments: ['x=$(id);y']}")

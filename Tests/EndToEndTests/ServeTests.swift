@@ -3,7 +3,7 @@ import Requirements
 import Testing
 
 /// What `imagegen serve` refuses; `Tests/VM/netboot` boots machines from it.
-@Suite(.requires(.bootImage)) struct ServeTests {
+@Suite(.requires(.bootImage, .dnsmasq, .iproute, .nginx, .ovmf, .qemu, .qemuUtilities)) struct ServeTests {
   @Test func mistakesAreSaid() throws {
     try Workplace.with { place in
       try HostFile.makeDirectories(place.folder + "/modules/6.1.0/kernel", mode: 0o755)

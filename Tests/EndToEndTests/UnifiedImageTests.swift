@@ -43,7 +43,8 @@ import Testing
     )
   }
 
-  @Test func holdsKernelArchivesAndCommandLine() throws {
+  @Test(.requires(.dnsmasq))
+  func holdsKernelArchivesAndCommandLine() throws {
     try with { place in
       try publish(place)
       #expect(try section(".linux", place) == "a kernel\n")
@@ -60,7 +61,8 @@ import Testing
         try place.text("pxe/current/dhcp/opts.d/plasmacloud-node01")
           == "tag:plasmacloud-node01,tag:x64http,option:bootfile-name,"
           + "\"http://192.0.2.1/generations/00000001/efi/plasmacloud-node01.efi\"\n")
-      _ = try shell(place, "dnsmasq --test --conf-file=pxe/current/dhcp/dnsmasq.conf 2>&1")
+      let dnsmasq = try #require(SystemProgram.find("dnsmasq"))
+      _ = try shell(place, "\(dnsmasq) --test --conf-file=pxe/current/dhcp/dnsmasq.conf 2>&1")
       try place.require("lint", "pxe")
       let boot = try place.require(
         "simulate", "--netboot", "--from", "pxe", "--firmware", "uefi-http", "node01")

@@ -9,7 +9,8 @@ import Testing
 /// `IMAGEGEN_RECORD=1` writes what is said now into `expected.txt` and fails all the same: what
 /// was recorded has to be read by somebody before it counts.
 @Suite struct GoldenTests {
-  @Test(.requires(.git), arguments: GoldenCase.all) func saysWhatIsWrong(with golden: GoldenCase) throws {
+  @Test(.requires(.git, .nix), arguments: GoldenCase.all) func saysWhatIsWrong(with golden: GoldenCase) throws
+  {
     let actual = try golden.answer().text
     let expected = try golden.expected()
     if HostEnvironment.value("IMAGEGEN_RECORD") == "1", actual != expected {

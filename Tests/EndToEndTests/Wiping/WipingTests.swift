@@ -76,7 +76,7 @@ import Testing
     return programs
   }
 
-  @Test(.requires(.rootOrNamespaces))
+  @Test(.requires(.rootOrNamespaces, .systemd))
   func `an installed node takes neither old releases nor those of others`() throws {
     try Workplace.with { place in
       try HostFile.removeTree(place.profiles + "/examples")

@@ -30,7 +30,8 @@ import Testing
       .split(separator: "\n").map { $0.split(separator: " ").joined(separator: " ")[...] }
   }
 
-  @Test func `a medium wipes once, begins again after a power failure, and tells GRUB when it is spent`()
+  @Test(.requires(.grub))
+  func `a medium wipes once, begins again after a power failure, and tells GRUB when it is spent`()
     throws
   {
     let machine = try server(order("a"))
@@ -46,7 +47,8 @@ import Testing
     #expect(try machine.run(Self.claim).errors.contains("was given for this nonce before"))
   }
 
-  @Test func `a newer medium installs again, and an older one does not`() throws {
+  @Test(.requires(.grub))
+  func `a newer medium installs again, and an older one does not`() throws {
     let machine = try server(order("b", at: 200))
     try #require(try machine.run(Self.claim + " && imagegen-installed").status == 0)
     try machine.boot(order("a", at: 100))

@@ -148,7 +148,7 @@ import Testing
     try machine.run("md5sum \(disks)", shell: ["dash"]).output
   }
 
-  @Test(.requires(.nix), arguments: WipingWay.allCases, rows)
+  @Test(.requires(.dosfstools, .nix), arguments: WipingWay.allCases, rows)
   func `every way decides alike, and a refusal leaves all disks as they are`(way: WipingWay, row: Row) throws
   {
     let machine = try machine(way, row)

@@ -7,9 +7,11 @@ extension Requirement {
   public static let bsdtar: Self = .init(package: "libarchive-tools", program: "bsdtar")
   public static let chromium: Self = .init(package: "chromium", program: "chromium")
   public static let cpio: Self = .init(package: "cpio", program: "cpio")
+  public static let curl: Self = .init(package: "curl", program: "curl")
   public static let dejaVuFonts: Self = .init(
     package: "fonts-dejavu-core", file: "/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf")
   public static let dnsmasq: Self = .init(package: "dnsmasq-base", program: "dnsmasq")
+  public static let dosfstools: Self = .init(package: "dosfstools", program: "mkfs.fat")
   public static let dropbear: Self = .init(package: "dropbear-bin", file: "/usr/sbin/dropbear")
   public static let efiStub: Self = .init(
     package: "systemd-boot-efi", file: "/usr/lib/systemd/boot/efi/linuxx64.efi.stub")
@@ -22,6 +24,7 @@ extension Requirement {
   public static let iproute: Self = .init(package: "iproute2", program: "ip")
   public static let ipxe: Self = .init(package: "ipxe", file: "/usr/lib/ipxe/undionly.kpxe")
   public static let nftables: Self = .init(package: "nftables", program: "nft")
+  public static let nginx: Self = .init(package: "nginx-light", program: "nginx")
   public static let nix: Self = .init(package: "nix-bin", program: "nix-instantiate")
   public static let openSSH: Self = .init(package: "openssh-client", program: "ssh-keygen")
   public static let openSSL: Self = .init(package: "openssl", program: "openssl")

@@ -39,7 +39,8 @@ import Testing
     (directives ?? []).filter { $0.key == key }.map(\.value)
   }
 
-  @Test func `the table of system calls is the script's`() throws {
+  @Test(.requires(.python, .systemd))
+  func `the table of system calls is the script's`() throws {
     let folder = try HostFile.makeTemporaryDirectory(prefix: "imagegen-calls")
     defer { try? HostFile.removeTree(folder) }
     let made = try HostProgram.run([

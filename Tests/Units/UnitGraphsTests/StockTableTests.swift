@@ -1,5 +1,6 @@
 import Host
 import Repository
+import Requirements
 import SystemdUnits
 import Testing
 
@@ -23,7 +24,8 @@ import Testing
     return lines
   }
 
-  @Test func `what systemd's units say is in the table, and nothing else of them`() throws {
+  @Test(.requires(.systemd))
+  func `what systemd's units say is in the table, and nothing else of them`() throws {
     let made = try HostProgram.run([
       Repository.root + "/scripts/tables/generate-stock-units", "--facts", "systemd",
     ])
