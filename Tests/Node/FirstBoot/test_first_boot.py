@@ -428,6 +428,15 @@ class FirstBoot(NodeCase):
         self.assertIn(f"ERROR Cluster not healthy: chainfire has 1 of 2 voters; missing: {gone}", said)
         self.assertIn("WARN cannot send the report: connection error", said)
 
+    def test_a_failing_webhook_gets_one_report_and_its_error_is_logged(self):
+        for answer, reason in ((500, ""), "HTTP 500"), ("cut", "connection error"):
+            with self.subTest(reason):
+                hook = self.serve(answer)
+                self.configure(peers=(), more={"webhook_url": f"https://127.0.0.1:{hook.port}/"})
+                # Both the fleet's authority and the system's authorities accept the receiver.
+                _, log, _, _ = self.run_step("cluster-health", environment={"CURL_CA_BUNDLE": self.good + "-ca.crt"})
+                self.assertEqual((len(hook.requests), log[-1]), (1, f"WARN cannot send the report: {reason}"))
+
     def test_authorities_without_a_cluster_config(self):
         ready = self.serve((200, "ok"))
         self.configure(ready={"http": f"https://127.0.0.1:{ready.port}/healthz", "body": "ok"}, patience=0)

@@ -157,16 +157,14 @@ struct ClusterHealth {
   /// The receiver may be a third party, so the node presents no certificate and also trusts the system's authorities.
   private func postToWebhook(_ report: JSONValue) {
     guard let url = configuration?.webhookURL else { return }
-    let clients = run.makeClients(plan: plan, configuration: configuration) + [run.makeClient()]
+    var clients = run.makeClients(plan: plan, configuration: configuration) + [run.makeClient()]
+    for index in clients.indices { clients[index].identity = nil }
     let request = WebRequest(url: url, method: "POST", body: report.compact)
-    var reason = ""
-    for var client in WebClient.candidates(among: clients, for: url) {
-      client.identity = nil
-      switch client.send(request, timeoutSeconds: Self.webhookTimeoutSeconds) {
-      case .status(200...299, _, _): return
-      case .status(let status, _, _): reason = "HTTP \(status)"
-      case .failure(let error): reason = error.summary
-      }
+    let reason: String
+    switch WebClient.send(request, withFirstTrustedOf: clients, timeoutSeconds: Self.webhookTimeoutSeconds) {
+    case .status(200...299, _, _): return
+    case .status(let status, _, _): reason = "HTTP \(status)"
+    case .failure(let error): reason = error.summary
     }
     run.console.log(.warning, "cannot send the report: \(reason)")
   }

@@ -34,7 +34,7 @@ struct StepRequestSender {
         .init("url", .string(url)),
       ]
       let reason: String
-      switch sendWithFirstTrustedClient(webRequest) {
+      switch WebClient.send(webRequest, withFirstTrustedOf: clients, timeoutSeconds: Self.timeoutSeconds) {
       case .status(let status, let body, _):
         if request.accepted.contains(status) { return .accepted(responseBody: body) }
         if request.already.contains(status) { return .alreadyDone(status: status) }
@@ -52,16 +52,5 @@ struct StepRequestSender {
       }
     }
     return .attemptsExhausted
-  }
-
-  /// Tries the clients in turn until one has no certificate error, and returns its response.
-  ///
-  /// After a certificate error the server has received nothing, so the request is delivered at most once.
-  private func sendWithFirstTrustedClient(_ request: WebRequest) -> WebClient.Response {
-    for client in clients {
-      let response = client.send(request, timeoutSeconds: Self.timeoutSeconds)
-      guard response == .failure(.untrusted) else { return response }
-    }
-    return .failure(.untrusted)
   }
 }

@@ -40,6 +40,19 @@ struct WebClient {
     return CurlTransport(client: self, address: address, timeoutSeconds: timeoutSeconds).send(request)
   }
 
+  /// Tries the clients in turn until one has no certificate error, and returns its response.
+  ///
+  /// After a certificate error the server has received nothing, so the request is delivered at most once.
+  static func send(
+    _ request: WebRequest, withFirstTrustedOf clients: [WebClient], timeoutSeconds: Int
+  ) -> Response {
+    for client in clients {
+      let response = client.send(request, timeoutSeconds: timeoutSeconds)
+      guard response == .failure(.untrusted) else { return response }
+    }
+    return .failure(.untrusted)
+  }
+
   /// Returns a socket that is connected to the first of a host's addresses that accepts. The caller must close it.
   ///
   /// The deadline is a time of `calls.milliseconds()`.
