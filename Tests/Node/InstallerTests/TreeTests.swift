@@ -82,6 +82,20 @@ import Testing
     }
   }
 
+  @Test(arguments: ["", "-"])
+  func `the working directory of an unconfined service is a real directory`(prefix: String) throws {
+    try Demo.with { demo in
+      var draft = Demo.draft(1, hasTree: true)
+      draft.manifest.units.append(
+        BundleManifest.Unit(name: "writer.service", isEnabled: true, instances: [], live: nil, ready: nil))
+      draft.add(
+        "etc/systemd/system/writer.service",
+        "[Service]\nExecStart=/bin/sh\nWorkingDirectory=\(prefix)/opt/demo/data\n", .unit)
+      try install(demo, draft)
+      #expect(try kind(demo, Self.data) == .directory)
+    }
+  }
+
   /// Where a path of the tree leads on the node; `nil` if nothing is there.
   private func place(_ demo: Demo, _ path: String) throws -> String? {
     let place = try Invariants.place(of: Self.data + path, demo.root)

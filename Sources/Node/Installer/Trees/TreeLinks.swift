@@ -109,7 +109,8 @@ struct TreeLinks {
       let setting = { (key: String) in UnitText.values(of: key, in: unitFile).last }
       let runsAsRoot = (setting("User") ?? "root") == "root" && !UnitText.hasDynamicUser(unitFile)
       guard runsAsRoot, setting("ProtectSystem") != "strict" else { return nil }
-      return setting("WorkingDirectory").map { String($0.dropFirst()) }
+      let directory = UnitText.assignments(unitFile).last { $0.key == "WorkingDirectory" }?.value ?? ""
+      return directory.removingPrefix("/") ?? directory.removingPrefix("-/")
     }
   }
 
