@@ -130,6 +130,24 @@ import Testing
     }
   }
 
+  /// Only the first release has the file `0`.
+  @Test(arguments: [("local.env", true), ("own/local.env", true), ("0", false)])
+  func `a written file can be an environment file, but a dropped file cannot`(name: String, isWritten: Bool)
+    throws
+  {
+    try Demo.with { demo in
+      try install(demo, Demo.draft(1, hasTree: true))
+      if isWritten { try write(demo, "LEVEL=1\n", to: "/" + name) }
+      var draft = Demo.draft(2, hasTree: true)
+      draft.add(
+        "etc/systemd/system/demo.service.d/20-local.conf",
+        "[Service]\nEnvironmentFile=/opt/demo/data/\(name)\nExecStartPre=/bin/sh ${LEVEL}\n", .unit)
+      let outcome = demo.run("check", try bundle(demo, draft))
+      #expect((outcome.status == 0) == isWritten, "\(outcome.errors)")
+      #expect(outcome.errors.contains("ND025") != isWritten, "\(outcome.errors)")
+    }
+  }
+
   @Test func `a written file at a path of the next release is refused, set aside, and returns`() throws {
     try Demo.with { demo in
       try install(demo, Demo.draft(1, hasTree: true))
