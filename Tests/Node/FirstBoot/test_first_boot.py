@@ -437,6 +437,14 @@ class FirstBoot(NodeCase):
                 _, log, _, _ = self.run_step("cluster-health", environment={"CURL_CA_BUNDLE": self.good + "-ca.crt"})
                 self.assertEqual((len(hook.requests), log[-1]), (1, f"WARN cannot send the report: {reason}"))
 
+    def test_the_report_quotes_no_value_from_a_service(self):
+        hook, service = self.serve(), self.serve((200, '{"status": "wrong password s3cret"}'))
+        self.configure(ready={"http": f"https://127.0.0.1:{service.port}/", "json": {"status": "ok"}}, peers=(), patience=0,
+                       more={"webhook_url": f"https://127.0.0.1:{hook.port}/"})
+        self.assertEqual(self.run_step("cluster-health")[0], 1)
+        report = json.loads(hook.requests[0][2])
+        self.assertEqual(report["services"][0]["reason"], "GET /: 200, but status is not ok")
+
     def test_authorities_without_a_cluster_config(self):
         ready = self.serve((200, "ok"))
         self.configure(ready={"http": f"https://127.0.0.1:{ready.port}/healthz", "body": "ok"}, patience=0)

@@ -6,8 +6,11 @@ enum ByteMatcher {
   ///
   /// The body must equal `expectedText`, if given, apart from surrounding whitespace. If there are `expectedFields`, it
   /// must be a JSON object that has them all.
+  ///
+  /// `redact` returns an unexpected value without its secrets, or `nil` if the description must omit the value.
   static func mismatch(
-    in body: [UInt8], expectedFields: [(key: String, value: String)], expectedText: String?
+    in body: [UInt8], expectedFields: [(key: String, value: String)], expectedText: String?,
+    redactingWith redact: (String) -> String? = { $0 }
   ) -> String? {
     if let expectedText {
       let expectedBytes = trimmingWhitespace(from: Array(expectedText.utf8)[...])
@@ -24,7 +27,9 @@ enum ByteMatcher {
           return "\(field.key) is missing"
         }
         if actual != field.value {
-          let excerpt = WebClient.printableExcerpt(of: Array(actual.utf8)) ?? "empty"
+          // Redaction comes first, because an excerpt may cut or alter a secret beyond recognition.
+          guard let redacted = redact(actual) else { return "\(field.key) is not \(field.value)" }
+          let excerpt = WebClient.printableExcerpt(of: Array(redacted.utf8)) ?? "empty"
           return "\(field.key) is \(excerpt), not \(field.value)"
         }
       }

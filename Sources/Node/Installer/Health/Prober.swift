@@ -14,7 +14,11 @@ struct Prober {
   let clients: [WebClient]
 
   /// Runs a probe once and returns the reason why it fails, or `nil` if it passes.
-  func failureReason(of probe: BundleManifest.Probe) -> String? {
+  ///
+  /// `redact` returns a value from the response without its secrets, or `nil` if the reason must omit the value.
+  func failureReason(
+    of probe: BundleManifest.Probe, redactingWith redact: (String) -> String? = { $0 }
+  ) -> String? {
     let host = Self.connectionAddress(forBindAddress: probe.address)
     switch probe.kind {
     case .tcp(let port):
@@ -25,7 +29,7 @@ struct Prober {
     case .command(let arguments):
       return probeCommand(arguments)
     case .http(let url, let fields, let text):
-      return probeHTTP(probe, url: url, expectedFields: fields, expectedText: text)
+      return probeHTTP(probe, url: url, expectedFields: fields, expectedText: text, redactingWith: redact)
     }
   }
 
@@ -49,7 +53,7 @@ struct Prober {
   /// Sends a GET request. Returns a failure reason unless the response has the expected status and body.
   private func probeHTTP(
     _ probe: BundleManifest.Probe, url: String, expectedFields: [(key: String, value: String)],
-    expectedText: String?
+    expectedText: String?, redactingWith redact: (String) -> String?
   ) -> String? {
     let expectedStatuses = probe.statuses.isEmpty ? [200] : probe.statuses
     var request = WebRequest(url: url, headers: probe.headers)
@@ -58,7 +62,7 @@ struct Prober {
         return "\(status)" + (status == 400 ? Self.hostHeaderAdvice : "")
       }
       let mismatch = ByteMatcher.mismatch(
-        in: body, expectedFields: expectedFields, expectedText: expectedText)
+        in: body, expectedFields: expectedFields, expectedText: expectedText, redactingWith: redact)
       return mismatch.map { "\(status), but \($0)" }
     }
     guard let reason else { return nil }

@@ -21,11 +21,9 @@ final class ReleaseProbes {
       let declaredPort = manifest.ports.first { $0.number == port.number && $0.transport == port.transport }
       probe.address = declaredPort?.address ?? probe.address
     }
-    guard let reason = prober.failureReason(of: probe) else { return nil }
-    // Only a reason that quotes the value of a JSON field contains text from the service.
-    guard case .http(_, let fields, _) = probe.kind, !fields.isEmpty else { return reason }
-    return ignoringIOErrors { () throws(InstallerError) in try redactor.redact(reason) }
-      ?? "its answer is not the expected one"
+    return prober.failureReason(of: probe) { value in
+      ignoringIOErrors { () throws(InstallerError) in try redactor.redact(value) }
+    }
   }
 
   /// Runs the `probe` command with the certificates of the active release, and returns its exit status.
