@@ -74,7 +74,11 @@ struct GraphBuilder {
   mutating func build(stock facts: [DependencyFacts]) {
     for item in facts { declare(stock: item) }
     findMounts()
-    for item in facts { add(item) }
+    for var item in facts {
+      // The tables record `[Install]` only for the units that a package leaves disabled.
+      item.installed = []
+      add(item)
+    }
     finish()
   }
 

@@ -208,6 +208,13 @@ class Assumptions(CycleCase):
             self.assertCountEqual(boot["cycles"][0]["units"], ["app.service", "cloud-final.service", "multi-user.target"])
             self.assertIn("multi-user.target", self.imagegen("graph", ".", "--with", package).stdout)
 
+    def test_graph_enables_only_what_a_package_enables(self):
+        for package, expected in [("ufw", ["multi-user.target"]), ("nftables", [])]:
+            self.write({f"{package}.service.d/nice.conf": "[Service]\nNice=1\n"})
+            graph = json.loads(self.imagegen("graph", ".", "--with", package, "--stock", "--format", "json").stdout)
+            lines = [line for line in graph["dependencies"] if line["to"] == f"{package}.service"]
+            self.assertEqual([line["from"] for line in lines if "Wants" in line["kinds"]], expected)
+
     def test_impossible_packages_are_refused(self):
         self.write(self.late)
         for packages, advice in [("docker", "docker.io"), ("ufw/11", "ufw/13"), ("ifupdown,network-manager", "only one")]:
