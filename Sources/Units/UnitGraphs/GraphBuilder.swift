@@ -4,6 +4,7 @@ import SystemdUnits
 struct GraphBuilder {
   var graph = UnitGraph()
   private let stockFacts: [String: DependencyFacts]
+  private var packageLinks: [UnitName: [DependencyFacts.Declared]] = [:]
   private let manager: StockKnowledge.Manager
   private let isClosed: Bool
   /// What is known of other packages' units; `nil` where there are none.
@@ -38,6 +39,7 @@ struct GraphBuilder {
     manager = stock.manager
     isClosed = stock.isClosed
     others = stock.isOpen ? stock : nil
+    packageLinks = stock.packageLinks
     graph = stock.base
     stockCount = graph.nodes.count
     graph.set = set
@@ -101,7 +103,9 @@ struct GraphBuilder {
     findMounts()
     for unit in graph.set.units where !unit.isMasked {
       var facts = DependencyFacts(unit, as: unit.name)
-      if !unit.hasFile {
+      if unit.hasFile {
+        facts.declared += packageLinks[unit.name] ?? []
+      } else {
         let number = node(unit.name)
         facts.hasDefaultDependencies = graph.hasDefaults[Int(number)]
         facts.implied.removeAll { $0.setting < 0 }

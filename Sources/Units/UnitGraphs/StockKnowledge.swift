@@ -43,6 +43,11 @@ public struct StockKnowledge: Sendable {
     var knowledge = StockKnowledge(table: ([source] + packages.map(\.text)).joined(separator: "\n"), manager)
     knowledge.isOpen = isOpen
     knowledge.projectUnits = projectUnits
+    for package in packages {
+      for target in package.facts where !package.provides(target.name) {
+        knowledge.packageLinks[target.name, default: []] += target.declared
+      }
+    }
     return knowledge
   }
 
@@ -75,6 +80,8 @@ public struct StockKnowledge: Sendable {
   /// Names that lead to another stock unit.
   let aliases: [String: String]
   let facts: [String: DependencyFacts]
+  /// The links that enable the included packages, by target. They still apply if a file replaces the stock target.
+  private(set) var packageLinks: [UnitName: [DependencyFacts.Declared]] = [:]
   /// Whether nothing but the units at hand is known.
   public let isClosed: Bool
 

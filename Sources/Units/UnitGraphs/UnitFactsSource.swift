@@ -80,7 +80,10 @@ struct UnitFactsSource {
     let unit = set.units[index]
     var facts = DependencyFacts(unit, as: name)
     if unit.isMasked { return Found(state: .masked, unit: index, facts: facts) }
-    if unit.hasFile { return Found(state: .loaded, unit: index, facts: complete(facts, unit)) }
+    if unit.hasFile {
+      facts.declared += stock.packageLinks[name] ?? []
+      return Found(state: .loaded, unit: index, facts: complete(facts, unit))
+    }
     let base = unwritten(name, isStock)
     guard base.state != .missing else { return base }
     if let known = base.facts {

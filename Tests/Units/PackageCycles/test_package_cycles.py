@@ -215,6 +215,14 @@ class Assumptions(CycleCase):
             lines = [line for line in graph["dependencies"] if line["to"] == f"{package}.service"]
             self.assertEqual([line["from"] for line in lines if "Wants" in line["kinds"]], expected)
 
+    def test_a_package_is_enabled_in_a_root_that_has_the_file_of_its_target(self):
+        self.write(SYSTEM | {"usr/lib/systemd/system/multi-user.target": "[Unit]\nRequires=basic.target\n"})
+        options = ("--root", ".", "--with", "ufw", "--format", "json")
+        boot = json.loads(self.imagegen("simulate", *options).stdout)
+        self.assertIn("ufw.service", [job["unit"] for job in boot["outcomes"][0]["jobs"]])
+        graph = json.loads(self.imagegen("graph", "--stock", *options).stdout)
+        self.assertIn(("multi-user.target", "ufw.service"), [(line["from"], line["to"]) for line in graph["dependencies"]])
+
     def test_impossible_packages_are_refused(self):
         self.write(self.late)
         for packages, advice in [("docker", "docker.io"), ("ufw/11", "ufw/13"), ("ifupdown,network-manager", "only one")]:
