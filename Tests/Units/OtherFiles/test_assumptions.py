@@ -64,3 +64,10 @@ class UnreadUnits(LintCase):
         asking = {"ledger-verify.service": SERVICE.format("").replace("Description=Web", "After=ledger.service")}
         self.assertEqual(self.found(asking), [])
         self.assertEqual(self.found(asking | {"ledger-send.service": SERVICE.format("")}), ["GR049"])
+
+    def test_a_binding_in_a_stock_unit_with_a_drop_in_does_not_crash(self):
+        self.write({
+            "systemd-networkd-wait-online.service.d/uplink.conf": "[Unit]\nBindsTo=uplink.service\n",
+            "systemd-networkd.service": "[Service]\nType=oneshot\nRemainAfterExit=no\nExecStart=/bin/true\n",
+        })
+        self.assertEqual(self.imagegen("lint", ".", "--select", "GR032").returncode, 0)

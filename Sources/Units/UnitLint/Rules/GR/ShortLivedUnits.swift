@@ -41,7 +41,7 @@ enum ShortLivedUnits {
           report.add(
             item.finding(
               bound, "\(other.unit.name) becomes inactive when it finishes, which stops this unit",
-              at: Int(setting),
+              at: setting >= 0 ? Int(setting) : nil,
               related: other.label("oneshot without RemainAfterExit=yes", at: other.unit.index(of: .type)),
               help: "set RemainAfterExit=yes in \(other.unit.name), or use Requires="))
         }
