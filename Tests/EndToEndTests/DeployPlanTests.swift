@@ -76,6 +76,12 @@ import Testing
     }
   }
 
+  /// Returns the arguments of the first imagegen command that a message suggests.
+  private func suggestedArguments(in text: String) throws -> String {
+    let command = try #require(text.split(separator: "`").first { $0.hasPrefix("imagegen ") })
+    return String(command.dropFirst("imagegen ".count))
+  }
+
   @Test func `a voter is judged by the unit that it runs now`() throws {
     try Workplace.with { place in
       let cluster = try Cluster(place)
@@ -134,8 +140,17 @@ import Testing
 
   @Test func `the help for a confirmation without a fleet keeps the other options`() throws {
     try Workplace.with { place in
-      let outcome = try Cluster(place).run("deploy --resume -y")
+      let cluster = try Cluster(place)
+      try cluster.answer(1, 2, 3)
+      try cluster.write("out/.deploy/etcd/last.json", #"{"nodes":[],"complete":true}"#)
+      let options = "--resume -y"
+      let outcome = try cluster.run("deploy \(options)")
       #expect(outcome.status == 2 && outcome.text.contains("` with the same options"), "\(outcome)")
+
+      let command = try suggestedArguments(in: outcome.text)
+      let resumed = try cluster.run("\(command) \(options)")
+      #expect(resumed.status == 0, "\(resumed)")
+      #expect(try HostFile.status(place.out + "/etcd") == nil, "a resumed rollout builds no new release")
     }
   }
 
