@@ -177,6 +177,16 @@ import Testing
     }
   }
 
+  @Test func `status prints no control characters from a node`() throws {
+    try Workplace.with { place in
+      let cluster = try Cluster(place)
+      try cluster.answer(1, 2, 3)
+      try place.edit("answers/10.77.0.11", "0.0.9", #"0.0.9\u001b[2J\nnode09"#)
+      let text = try cluster.run("status etcd").text
+      #expect(text.contains("node01  0.0.9 [2J node09") && !text.contains("\u{1b}"), "\(text)")
+    }
+  }
+
   @Test func `a node that answers is not taken for dead, nor for another one`() throws {
     try Workplace.with { place in
       let cluster = try Cluster(place)
