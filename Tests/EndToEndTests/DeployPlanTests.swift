@@ -187,6 +187,22 @@ import Testing
     }
   }
 
+  @Test(.requires(.faketime, .openSSL), arguments: [(12, "1 day"), (72, "expired")])
+  func `status says how long a certificate remains valid`(ageInHours: Int, validity: String) throws {
+    try Workplace.with { place in
+      let cluster = try Cluster(place)
+      try cluster.answer(1, 2, 3)
+      let script = """
+        faketime '\(ageInHours) hours ago' openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 \
+        -nodes -subj /CN=node01 -days 2 -keyout node.key -out node.crt
+        echo "certificate.0 $(base64 -w 0 node.crt)" >>answers/10.77.0.11
+        """
+      #expect(try HostProgram.run(["sh", "-ec", script], directory: place.folder).status == 0)
+      let text = try cluster.run("status etcd").text
+      #expect(text.contains("certificates: \(validity)") && !text.contains("1 days"), "\(text)")
+    }
+  }
+
   @Test func `a node that answers is not taken for dead, nor for another one`() throws {
     try Workplace.with { place in
       let cluster = try Cluster(place)

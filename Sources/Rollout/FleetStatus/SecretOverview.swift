@@ -106,7 +106,8 @@ struct SecretOverview {
     let certificates = certificatesByExpiry()
     guard let earliest = certificates.first else { return }
     let daysLeft = (earliest.expiry - now) / Self.secondsPerDay
-    section.addField("certificateDays", value: .integer(daysLeft), note: "certificates: \(daysLeft) days")
+    let validity = earliest.expiry < now ? "expired" : countPhrase(daysLeft, noun: "day")
+    section.addField("certificateDays", value: .integer(daysLeft), note: "certificates: \(validity)")
     // One command renews all generated certificates, but each one that the operator supplies needs its own.
     var seenNames: Set<Name?> = []
     var expiryDates: [JSONValue.Member] = []
@@ -132,7 +133,7 @@ struct SecretOverview {
     let daysLeft = (certificate.expiry - now) / Self.secondsPerDay
     guard daysLeft < Self.expiryWarningDays else { return }
     let hasExpired = certificate.expiry < now
-    let state = hasExpired ? "has expired" : "expires in \(daysLeft) days"
+    let state = hasExpired ? "has expired" : "expires in \(countPhrase(daysLeft, noun: "day"))"
     section.report.merge(
       node.finding(
         RolloutRules.expiry, message: "has a certificate that \(state): \(certificate.file.path)",
