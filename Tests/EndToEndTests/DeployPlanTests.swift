@@ -31,6 +31,7 @@ import Testing
         [ ! -e "answers/$2.error" ] || { cat "answers/$2.error" >&2; exit 255; }
         # Without a command, this is the login of a shared connection.
         [ $# -gt 2 ] || exec touch "$socket"
+        [ "$3" != hostname ] || exec echo "$2"
         node=$2
         answer() { case $(tr -d '\\0') in *'echo "architecture'*) cat "answers/$node" ;; esac; }
         script=$(head -c "$(echo "$*" | sed 's/.*head -c \\([0-9]*\\).*/\\1/')")
@@ -200,6 +201,17 @@ import Testing
       #expect(try HostProgram.run(["sh", "-ec", script], directory: place.folder).status == 0)
       let text = try cluster.run("status etcd").text
       #expect(text.contains("certificates: \(validity)") && !text.contains("1 days"), "\(text)")
+    }
+  }
+
+  @Test func `exec with a node in place of a service suggests ssh`() throws {
+    try Workplace.with { place in
+      let cluster = try Cluster(place)
+      let outcome = try cluster.run("exec node02 -- hostname")
+      #expect(outcome.status == 1 && outcome.text.contains("use one of: etcd"), "\(outcome)")
+      let command = try suggestedArguments(in: outcome.text)
+      let login = try cluster.run(command.replacing("COMMAND", with: "hostname"))
+      #expect(login.status == 0 && login.text.contains("10.77.0.12"), "\(login)")
     }
   }
 

@@ -66,14 +66,10 @@ enum ExecCommand {
       return nodes.isEmpty ? nil : (part.context.fleet.name.value, nodes)
     }
     guard let (fleet, nodes) = having.first else {
-      let services: [Name] = known.parts.flatMap { part in
-        part.nodes.flatMap { part.context.entry($0)?.services ?? [] }
-      }
-      let names: [String] = Set(services).sorted().map(\.description)
       throw CommandFailure(
         status: .findings,
         message: place.map { "\($0) has no service \(service)" } ?? "no node has a service \(service)",
-        help: names.isEmpty ? "run `imagegen check`" : "use one of: " + names.abridged())
+        help: help(forUnknownService: service, in: known))
     }
     guard having.count == 1 else {
       throw .usage(
@@ -86,5 +82,20 @@ enum ExecCommand {
     }
     known.narrow(to: nodes[0], of: fleet)
     return known
+  }
+
+  /// Returns a help line that lists the services. If `name` is a node, it also says how to run a command there.
+  private static func help(forUnknownService name: Name, in selection: FleetSelection) -> String {
+    let services: [Name] = selection.parts.flatMap { part in
+      part.nodes.flatMap { part.context.entry($0)?.services ?? [] }
+    }
+    let names = Set(services).sorted().map(\.description)
+    let advice = names.isEmpty ? "run `imagegen check`" : "use one of: " + names.abridged()
+    guard selection.parts.contains(where: { $0.nodes.contains(name) }) else { return advice }
+    let command =
+      Session.lab == nil
+      ? OfferedCommand(.ssh, [name.description, "--", "COMMAND"])
+      : OfferedCommand(.labExec, ["--on", name.description, "--", "COMMAND"])
+    return "\(advice); for a command on the node \(name), run `\(command)`"
   }
 }
