@@ -157,6 +157,17 @@ class Vendors(PowerCase):
         self.report(Manufacturer="Dell Inc.", SKU="7XK2Q13")
         self.power("status")
 
+    def test_another_service_tag_is_reported_as_another_machine(self):
+        self.start()
+        for board_serial in "CNFCP0012345", None:
+            with self.subTest(board_serial):
+                self.edit("nodes/n1", netboot={"serial": "7XK2Q13"})
+                self.report(Manufacturer="Dell Inc.", SKU="9ZZ2Q14", SerialNumber=board_serial)
+                self.assertRegex(self.power("off n1 --yes", 1), "has another machine: .*serial number 9ZZ2Q14")
+                self.assertEqual(self.machine.signals, [])
+                self.edit("nodes/n1", netboot={"serial": "9ZZ2Q14"})
+                self.power("status")
+
     def test_no_link_leads_to_another_host(self):
         self.start()
         other = self.mock(machine())

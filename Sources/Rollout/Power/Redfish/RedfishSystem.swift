@@ -118,8 +118,8 @@ extension RedfishSystem {
     let serials = [system["SerialNumber"]?.text].compactMap(\.self)
     guard let sku = system["SKU"]?.text else { return serials }
     let expected = service.curl.login.node.netboot.serial?.value
-    let isSerial = expected.map { SerialNumber($0) == SerialNumber(sku) } ?? system.isDell
-    return isSerial ? [sku] + serials : serials
+    let matchesProfile = expected.map { SerialNumber($0) == SerialNumber(sku) } ?? false
+    return system.isDell || matchesProfile ? [sku] + serials : serials
   }
 }
 
