@@ -11,6 +11,10 @@ import Testing
     #expect(!NodeChange.Commit(id: id, isDirty: true).matches(name: name))
   }
 
+  @Test func `a short abbreviation with a letter names its commit`() {
+    #expect(NodeChange.Commit(id: "3af" + id.dropFirst(3), isDirty: false).matches(name: "3af"))
+  }
+
   @Test(arguments: ["", "3", "314", "3-rc1"]) func `a short version names no commit`(version: String) {
     #expect(!NodeChange.Commit(id: id, isDirty: false).matches(name: version))
   }

@@ -7,10 +7,11 @@ extension NodeChange.Commit {
 
   /// Returns whether `name` is an abbreviation of this commit, with `-dirty` exactly if the commit is dirty.
   ///
-  /// As in git, an abbreviation has at least four digits. Otherwise the version `3` would name one commit in sixteen.
+  /// A number of fewer than four digits is only a version. Otherwise `3` would name one commit in sixteen.
   public func matches(name: String) -> Bool {
     let digits = name.prefix { $0 != "-" }
-    return digits.count >= 4 && id.hasPrefix(digits) && name.hasSuffix("-dirty") == isDirty
+    let isShortNumber = digits.count < 4 && digits.allSatisfy(\.isNumber)
+    return !isShortNumber && id.hasPrefix(digits) && name.hasSuffix("-dirty") == isDirty
   }
 }
 
