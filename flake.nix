@@ -1,26 +1,35 @@
-# imagegen for NixOS. Nixpkgs has no compiler that is new enough, so the program comes from the tarball of scripts/package:
+# imagegen for NixOS. The flake does not compile imagegen, but takes the program from the tarball of a release:
 #   nix run --override-input package file://$PWD/dist/imagegen-0.5.0-linux-x86_64.tar.gz . -- lint units
 {
   description = "imagegen turns a short YAML profile into everything a Linux server needs to boot and run.";
 
   inputs = {
-    nixpkgs.url = "github:NixOS/nixpkgs/nixos-25.11";
-    # FOR THE OWNER: `package.url`, the address of a published tarball; until then --override-input names one.
+    nixpkgs.url = "github:NixOS/nixpkgs/nixos-26.11";
+    # FOR THE OWNER: replace `follows` with the `url` of a published tarball. Nix needs some value until then.
+    package.follows = "nixpkgs";
     package.flake = false;
   };
 
   outputs = { self, nixpkgs, package }:
     let
       pkgs = nixpkgs.legacyPackages.x86_64-linux;
+      missingPackage = ''
+        the input `package` is not a tarball of imagegen, which this flake needs.
+        Download one from a release, or write one with `scripts/package` on Debian 12, and add this option:
+          --override-input package file:///PATH/TO/imagegen-VERSION-linux-x86_64.tar.gz
+      '';
     in
     {
       packages.x86_64-linux.default = pkgs.stdenv.mkDerivation {
         name = "imagegen";
-        src = package;
+        src = if builtins.pathExists "${package}/bin/imagegen" then package else throw missingPackage;
         # Programs of other distributions look for their libraries where NixOS has none.
         nativeBuildInputs = [ pkgs.autoPatchelfHook ];
-        buildInputs = [ pkgs.stdenv.cc.cc.lib ];
+        buildInputs = [ pkgs.stdenv.cc.cc.lib pkgs.zstd ];
         installPhase = "cp -r . $out";
+        # The installers and the examples' scripts are sent to servers, so they must not change.
+        dontStrip = true;
+        dontPatchShebangs = true;
         # FOR THE OWNER: `meta.license`.
         meta.mainProgram = "imagegen";
       };

@@ -12,13 +12,15 @@ import Testing
         legacyPackages.x86_64-linux = {
           autoPatchelfHook = "hook";
           stdenv.cc.cc.lib = "lib";
+          zstd = "zstd";
           stdenv.mkDerivation = given: given // { type = "derivation"; files = builtins.attrNames (builtins.readDir given.src); };
         };
       };
     }
     """
 
-  @Test func `the flake's package is what the tarball contains`() throws {
+  /// Evaluates the list of the package's files, in a directory that has a tarball named `package.tar.gz`.
+  private func evaluatePackage(options: String) throws -> Outcome {
     try Workplace.with { place in
       for folder in ["nixpkgs", "flake", "home", "package/imagegen-1/bin"] {
         try HostFile.makeDirectories(place.folder + "/" + folder, mode: 0o755)
@@ -26,17 +28,26 @@ import Testing
       try HostFile.write(Array(Self.nixpkgs.utf8), to: place.folder + "/nixpkgs/flake.nix", mode: 0o644)
       try place.copy(Repository.root + "/flake.nix", to: place.folder + "/flake/flake.nix")
       let script = """
+        touch package/imagegen-1/bin/imagegen
         tar -czf package.tar.gz -C package imagegen-1
         nix --extra-experimental-features 'nix-command flakes' --store "$PWD/store" eval --json --no-write-lock-file \\
-          --override-input nixpkgs "path:$PWD/nixpkgs" --override-input package "file://$PWD/package.tar.gz" \\
+          --override-input nixpkgs "path:$PWD/nixpkgs" \(options) \\
           "path:$PWD/flake#packages.x86_64-linux.default.files"
         """
-      let result = Outcome(
+      return Outcome(
         try HostProgram.run(
           ["sh", "-ec", script],
           environment: ["PATH": HostEnvironment.value("PATH") ?? "", "HOME": place.folder + "/home"],
           directory: place.folder))
-      #expect(result.status == 0 && result.output == "[\"bin\"]", "\(result.errors)")
     }
+  }
+
+  @Test func `the flake asks for a tarball, and its package is what that contains`() throws {
+    let option = "--override-input package file://"
+    let refusal = try evaluatePackage(options: "")
+    #expect(refusal.status == 1 && refusal.errors.contains(option), "\(refusal.errors)")
+
+    let result = try evaluatePackage(options: option + "$PWD/package.tar.gz")
+    #expect(result.status == 0 && result.output == "[\"bin\"]", "\(result.errors)")
   }
 }
