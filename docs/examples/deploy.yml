@@ -14,7 +14,7 @@ jobs:
   check:
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - run: curl -fsSLo /tmp/imagegen.deb "$IMAGEGEN_DEB" && sudo dpkg -i /tmp/imagegen.deb
       - run: imagegen check
       - run: imagegen secrets shop --check
@@ -30,7 +30,7 @@ jobs:
       group: deploy-shop
       cancel-in-progress: false
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         # The history shows that this commit contains the deployed one, and the tags name the release.
         with: {fetch-depth: 0}
       - run: curl -fsSLo /tmp/imagegen.deb "$IMAGEGEN_DEB" && sudo dpkg -i /tmp/imagegen.deb

@@ -20,7 +20,7 @@ jobs:
     env:
       PACKAGE: ${{ inputs.package || vars.IMAGEGEN_PACKAGE }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - name: install imagegen
         run: |
           curl --fail --location --silent --show-error --output "$RUNNER_TEMP/imagegen.tar.gz" "$PACKAGE"
@@ -33,7 +33,7 @@ jobs:
         run: imagegen lint --format sarif --fail-on error units > units.sarif || test $? -eq 1
       - name: upload them
         if: always()
-        uses: github/codeql-action/upload-sarif@v3
+        uses: github/codeql-action/upload-sarif@v4
         with:
           sarif_file: units.sarif
   review:
@@ -45,7 +45,7 @@ jobs:
     env:
       PACKAGE: ${{ inputs.package || vars.IMAGEGEN_PACKAGE }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           fetch-depth: 0
       - name: install imagegen

@@ -15,7 +15,7 @@ jobs:
     runs-on: ubuntu-24.04
     environment: production
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with: {fetch-depth: 0}
       - run: curl -fsSLo /tmp/imagegen.deb "$IMAGEGEN_DEB" && sudo dpkg -i /tmp/imagegen.deb
       - name: Ask the servers
