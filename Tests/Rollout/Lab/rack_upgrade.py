@@ -1,4 +1,4 @@
-"""`import discovered` and `install --from` on a boot root that 0bc554ba has written."""
+"""`import discovered` and `install --from` on boot roots that earlier versions have written."""
 
 import copy
 
@@ -62,3 +62,31 @@ class EarlierRoot(RackCase):
         self.install(f"--without n01 {' '.join(pins[1:])}")
         self.assert_installed("n02", "n03")
         self.assertEqual(self.machines["n01"].events, [])
+
+
+class ArmedByFourthVersion(RackCase):
+    """For ba596261, n01 is installed and n02 is armed."""
+
+    def test_the_armed_machine_installs_itself_once_and_is_then_updated(self):
+        lab, earlier = self.lab, programs("ba596261", "imagegen", "imagegen-install") / "imagegen"
+        self.save()
+        (lab.directory / "password").write_text(PASSWORD)
+        lab.run(f"""{earlier} secrets set bmc --from $LAB/password; {earlier} publish rack --to pxe --server {SERVER}
+            {earlier} boot installed n01 --to pxe; {earlier} boot arm n02 --to pxe --yes --expires 2h""")
+        before = contents(self.root)
+        self.assertRegex(lab.run("imagegen boot list --to pxe"), r"n01 .*installed.*\n.*n02 .*armed")
+        lab.run("imagegen lint pxe")
+        self.assertTrue(contents(self.root) == before)
+
+        lab.start("exec imagegen boot reports access.log --follow --to pxe")
+        machine = self.machines["n02"]
+        machine.signal("on")
+        eventually(lambda: self.answers(machine.address, 8000), 300)
+        lab.run("imagegen publish rack --to pxe")
+        self.assert_installed("n02")
+        self.assertRegex(lab.run("imagegen boot list --to pxe"), r"n01 .*installed.*\n.*n02 .*installed")
+
+        self.settings["release"] |= {"version": "0.2.0", "sequence": 2}
+        self.save()
+        lab.run(f"imagegen deploy n02 --yes --pin n02={lab.fingerprint('n02')}")
+        self.assertEqual(lab.state("n02")["version"], "0.2.0")

@@ -20,7 +20,10 @@ def programs(commit, *products):
     for product in products:
         if not (sources / ".build/release" / product).exists():
             sources.mkdir(exist_ok=True)
-            build = f"git -C ../.. archive {commit} | tar -x; swift build --configuration release --product {product}"
+            # A version with scripts/compile builds three times as fast with it.
+            build = f"""git -C ../.. archive {commit} | tar -x; unset IMAGEGEN_BUILD
+                test -e scripts/compile || exec swift build --configuration release --product {product}
+                scripts/compile; ln -sfn unoptimised/release .build/release"""
             subprocess.run(["sh", "-ec", build], cwd=sources, check=True)
     return sources / ".build/release"
 
@@ -105,6 +108,12 @@ class DeployedByThirdVersion(Deployed):
     commit, version = "0bc554ba", "0.3.0"
 
 
+class DeployedByFourthVersion(Deployed):
+    """The same with ba596261."""
+
+    commit, version = "ba596261", "0.4.0"
+
+
 class Trees(trees.SiteCase):
     """0bc554ba left what was written into a tree in the release of that time."""
 
@@ -128,12 +137,13 @@ class Containers(LabCase):
     """Two containers and an encrypted store of 0bc554ba. The tests follow each other."""
 
     example, nodes, offered = trees.SiteCase.example, trees.SiteCase.nodes, ("podman", "catatonit", "nftables")
+    commit = "0bc554ba"
 
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
         lab = cls.lab
-        cls.former = str(programs("0bc554ba", "imagegen", "imagegen-install") / "imagegen")
+        cls.former = str(programs(cls.commit, "imagegen", "imagegen-install") / "imagegen")
         lab.run(r"""cd profiles/shop; rm nodes/web[234].yaml services/*; echo 'first-boot: {enable: false}' >>nodes/web1.yaml
             sed -i 's/web, queue/app, store/; $a secrets: {token: {kind: hex32}}' fleet.yaml""")
         for name, text in ("app", containers.APP), ("store", containers.STORE):
@@ -196,3 +206,9 @@ class Containers(LabCase):
     def test_6_remove_takes_the_images_of_both_versions_and_leaves_the_data(self):
         self.lab.run("imagegen remove web1 --yes")
         self.assertEqual(self.lab.on("web1", "podman images --quiet; head -n 1 /var/lib/app/starts"), self.first)
+
+
+class ContainersOfFourthVersion(Containers):
+    """The same with ba596261."""
+
+    commit = "ba596261"
