@@ -111,16 +111,17 @@ import Testing
     }
   }
 
-  @Test(.requires(.xz, .zstd))
+  @Test(.requires(.kmod, .xz))
   func `a missing program is named with all packages that the host lacks`() throws {
     try Workplace.with { place in
       try run(place, Self.kernel, ["DRIVERS": Self.drivers.joined(separator: " "), "ENDING": ".xz"])
-      try run(place, "mkdir bin; ln -s $(command -v busybox ldd zstd) bin")
+      // This PATH has no depmod either, but imagegen finds that in /sbin.
+      try run(place, "mkdir bin; ln -s $(command -v busybox ldd) bin")
       try say(place, "netboot: {image: {kernel: ../../host/boot/vmlinuz-6.1.0}}")
       let outcome = try place.run(
         ["publish", "plasmacloud/node01", "--to", "pxe"], environment: ["PATH": place.folder + "/bin"])
       #expect(
-        outcome.status == 3 && outcome.errors.contains("`apt-get install kmod xz-utils`"), "\(outcome.errors)"
+        outcome.status == 3 && outcome.errors.contains("`apt-get install xz-utils zstd`"), "\(outcome.errors)"
       )
     }
   }

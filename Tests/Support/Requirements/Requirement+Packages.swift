@@ -23,6 +23,7 @@ extension Requirement {
   public static let grub: Self = .init(package: "grub-common", program: "grub-script-check")
   public static let iproute: Self = .init(package: "iproute2", program: "ip")
   public static let ipxe: Self = .init(package: "ipxe", file: "/usr/lib/ipxe/undionly.kpxe")
+  public static let kmod: Self = .init(package: "kmod", file: "/sbin/depmod")
   public static let nftables: Self = .init(package: "nftables", program: "nft")
   public static let nginx: Self = .init(package: "nginx-light", program: "nginx")
   public static let nix: Self = .init(package: "nix-bin", program: "nix-instantiate")
