@@ -497,6 +497,8 @@ class RackAndBackupFiles(ShippedFiles):
         self.run_line(f"{imagegen} publish n1 --to pxe --ipxe ../loaders --server 192.0.2.1")
         line = f"{imagegen} install rack --from pxe --ipxe ../loaders --dry-run 2>&1"
         self.assertRegex(self.run_line(line), r"n1 +install\n")
+        record.write_text("{")
+        self.assertIn("delete it; --again then also wipes", self.run_line(line, 1))
         record.unlink()
         self.assertIn("was found on", self.places.programs.run(line, self.directory)[1])
 

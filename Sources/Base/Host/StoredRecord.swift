@@ -21,9 +21,11 @@ public struct StoredRecord: Sendable {
   }
 
   public let path: String
+  private let limits: JSONLimits
 
-  public init(path: String) {
+  public init(path: String, limits: JSONLimits = .standard) {
     self.path = path
+    self.limits = limits
   }
 
   /// Reads and decodes the record. Returns `nil` only if the file does not exist.
@@ -33,7 +35,7 @@ public struct StoredRecord: Sendable {
     let bytes: [UInt8]
     do {
       guard try HostFile.status(path) != nil else { return nil }
-      bytes = try HostFile.read(path, limit: JSONLimits.standard.bytes)
+      bytes = try HostFile.read(path, limit: limits.bytes)
     } catch {
       throw .unreadable(error)
     }
@@ -50,7 +52,8 @@ public struct StoredRecord: Sendable {
   public func readJSON<Value>(
     versionKey: String, supportedVersion: Int, decodingWith decode: (JSONValue) -> Value?
   ) throws(ReadError) -> Value? {
-    guard let document = try read(decodingWith: { try? JSONReader.parse($0) }) else { return nil }
+    let document = try read { try? JSONReader.parse($0, limits: limits) }
+    guard let document else { return nil }
     if case .integer(let version)? = document[versionKey], version > supportedVersion {
       throw .newerFormat(path: path, version: version)
     }

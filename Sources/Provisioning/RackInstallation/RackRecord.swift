@@ -73,19 +73,18 @@ final class RackRecord: Sendable {
   }
 
   private static func read(_ path: String) throws(CommandFailure) -> [Name: Entry] {
-    let bytes: [UInt8]
-    do throws(HostError) { bytes = try HostFile.read(path, limit: 64 << 20) } catch {
-      guard error.isAbsence else { throw .environment(error) }
-      return [:]
-    }
-    let json: JSONValue? = try? JSONReader.parse(bytes, limits: JSONLimits(bytes: 64 << 20, depth: 8))
-    if let later = json?["format"]?.number, later > format { throw .laterFormat("\(later)", of: path) }
-    guard json?["format"]?.number == format, let rows = json?.list("machines", row) else {
+    let record = StoredRecord(path: path, limits: JSONLimits(bytes: 64 << 20, depth: 8))
+    do throws(StoredRecord.ReadError) {
+      let rows = try record.readJSON(versionKey: "format", supportedVersion: format) { json in
+        json["format"]?.number == format ? json.list("machines", row) : nil
+      }
+      return Dictionary(rows ?? []) { $1 }
+    } catch {
+      guard case .damaged = error else { throw error.failure }
       throw CommandFailure(
-        status: .findings, message: "\(path) is damaged",
+        status: .findings, message: error.failure.message,
         help: "delete it; --again then also wipes the machines that the unfinished run has installed")
     }
-    return Dictionary(rows) { $1 }
   }
 
   private static func row(_ json: JSONValue) -> (Name, Entry)? {

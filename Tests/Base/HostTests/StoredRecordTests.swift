@@ -35,6 +35,15 @@ import Testing
     }
   }
 
+  @Test func `a record with its own limits may exceed the standard size`() throws {
+    let padding = String(repeating: " ", count: JSONLimits.standard.bytes)
+    try withRecord(#"{"version": 1, "node": "a"}"# + padding) { path throws in
+      let record = StoredRecord(path: path, limits: JSONLimits(bytes: 64 << 20, depth: 8))
+      let node = try record.readJSON(versionKey: "version", supportedVersion: 1) { $0["node"]?.text }
+      #expect(node == "a")
+    }
+  }
+
   @Test func `an unreadable record is an error of the environment`() throws {
     try withFolder { directory in
       let error = try #require(throws: (any Error).self) { try readNode(at: directory) }
