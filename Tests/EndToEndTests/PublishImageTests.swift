@@ -90,6 +90,15 @@ import Testing
     }
   }
 
+  @Test func `a file in place of the image directory is an error in the profile`() throws {
+    try Workplace.with { place in
+      try run(place, "echo kernel > bzImage")
+      try say(place, "netboot: {image: {nixos: ../../bzImage}}")
+      let outcome = try publish(place)
+      #expect(outcome.status == 1 && outcome.errors.contains("error[NB009]"), "\(outcome.errors)")
+    }
+  }
+
   /// A module that is packed is unpacked in the image: busybox loads plain ones only.
   @Test(.requires(.cpio, .xz, .zstd), arguments: ["", ".xz", ".zst"])
   func takesAKernelOfTheProfile(_ ending: String) throws {

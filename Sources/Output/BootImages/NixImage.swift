@@ -54,6 +54,7 @@ struct NixImage {
 
   /// Follows links, as Nix makes each of these files one.
   private static func hasFile(at path: String) throws(HostError) -> Bool {
+    guard try HostFile.status(path) != nil else { return false }
     do throws(HostError) { _ = try HostReader(path) } catch {
       guard error.isAbsence else { throw error }
       return false
