@@ -29,6 +29,17 @@ class Rollbacks(ServerCase):
         self.assertIn("not the number of a generation", self.refused("boot rollback n1"))
         self.assertIn("this key may not", self.refused("boot rollback 2", to=self.ci))
 
+    def test_an_unreadable_log_does_not_block_a_rollback(self):
+        fleet = Fleet.of(2)
+        for edition in range(2):
+            fleet.nodes["n1"].edition = edition
+            self.publish(fleet)
+        log = self.office.root / "state/publish.jsonl"
+        log.unlink()
+        log.mkdir()
+        self.assertIn("publish.jsonl", self.imagegen("boot rollback", status=3))
+        self.assertEqual(self.edition(), "0")
+
 
 class LateReports(OfficeCase):
     def arm_and_disarm(self, card):

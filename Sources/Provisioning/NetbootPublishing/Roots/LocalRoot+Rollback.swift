@@ -30,8 +30,9 @@ extension LocalRoot {
           help: "run `\(imagegen: .bootList, "--to", name)` to see its generations"))
     }
     var outcome = RootOutcome(notes: Self.describeChanges(from: served.plan, to: plan))
-    if generation == nil,
-      try root.root.loggedReason(forGenerationAfter: number)?.hasPrefix(Self.rollbackReason) == true
+    // An unreadable log must not block the rollback. `publish` reports it after the switch.
+    if generation == nil, let reason = try? root.root.loggedReason(forGenerationAfter: number),
+      reason.hasPrefix(Self.rollbackReason)
     {
       outcome.notes.append(
         "this undoes the previous rollback; to roll back further, choose a generation from `boot list`, and run "
