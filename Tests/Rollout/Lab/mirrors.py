@@ -125,6 +125,11 @@ class Guards(LabCase):
         self.machine("mkswap -q /dev/vdb 2>/dev/null")
         self.assertIn("erase swap on vdb", self.lab.follow(self.replace("vdb", 1), "--erase"))
 
+    def test_the_command_that_a_dry_run_suggests_is_a_dry_run(self):
+        self.machine("mkswap -q /dev/vdb 2>/dev/null")
+        output = self.lab.follow(self.replace("vdb --yes --dry-run", 1), "--erase")
+        self.assertRegex(output, "(?s)erase swap on vdb.*nothing was changed")
+
     def test_an_interrupted_replacement_goes_on_with_its_own_disk_alone(self):
         with tempfile.NamedTemporaryFile() as file:
             file.truncate(2 << 20)

@@ -52,7 +52,7 @@ struct DiskReplaceCommand: MachineCommand {
     }
     mayErase = arguments.flag("erase")
     consent = ConsentOptions(arguments, mayAsk: session.format == .text)
-    repeatedArguments = arguments.operands + arguments.givenFlags("erase", "yes")
+    repeatedArguments = arguments.operands + arguments.givenFlags("erase") + consent.repeatedArguments
   }
 
   nonisolated(nonsending) func run(in session: Session) async throws -> ExitStatus {
