@@ -316,8 +316,7 @@ extension FleetGathering {
     var programs: [Architecture: OnNodeProgram] = [:]
     for architecture in architecturesWithSteps {
       let file = InstallerFile(for: architecture)
-      let bytes: [UInt8]? = try PublishingError.host { () throws(HostError) in try file.read() }
-      programs[architecture] = bytes.map { .bytes($0) } ?? .absent(reason: file.absence, help: file.help)
+      programs[architecture] = try PublishingError.host { () throws(HostError) in try file.read() }
     }
     return programs
   }

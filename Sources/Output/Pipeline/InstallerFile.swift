@@ -1,6 +1,7 @@
 public import Diagnostics
 public import FleetModel
 public import Host
+public import NixEmission
 
 /// The static imagegen-install for nodes of one architecture. It is installed in the same directory as this program.
 public struct InstallerFile: Sendable {
@@ -16,27 +17,9 @@ public struct InstallerFile: Sendable {
     }
   }
 
-  /// What to say if it is missing.
-  public var absence: String {
-    isDebugBuild
-      ? "the \(name) next to imagegen is a debug build, which needs libraries that nodes do not have"
-      : "the static \(name) is not next to imagegen"
-  }
-
-  private var isDebugBuild: Bool {
-    guard let path = try? findPath(), let libraries = try? HostLibraries.of(path) else { return false }
-    return !libraries.isEmpty
-  }
-
-  private func findPath() throws(HostError) -> String? {
-    let directory = WorkingFolder.parent(of: try HostProgram.ownPath())
-    return HostProgram.find("\(directory)/\(name)")
-  }
-
-  /// How to get it.
-  public var help: String {
+  /// Explains how to get an installer that is missing.
+  private var installationHelp: String {
     switch architecture {
-    case .x86_64 where isDebugBuild: "run `scripts/first-run`, and use .build/release/imagegen"
     case .x86_64: "run `scripts/build`, or install imagegen from its package"
     case .aarch64:
       "run `scripts/build \(name)`, or install imagegen from its package; "
@@ -44,17 +27,29 @@ public struct InstallerFile: Sendable {
     }
   }
 
-  /// `nil` if it is missing. A debug build is linked to libraries that nodes do not have: it counts as missing.
-  public func read() throws(HostError) -> [UInt8]? {
-    guard let path = try findPath(), try HostLibraries.of(path).isEmpty else { return nil }
-    return try HostFile.read(path, limit: 64 << 20)
+  /// Returns the installer's bytes, or the reason why there is no installer that runs on nodes.
+  public func read() throws(HostError) -> OnNodeProgram {
+    let directory = WorkingFolder.parent(of: try HostProgram.ownPath())
+    guard let path = HostProgram.find("\(directory)/\(name)") else {
+      return .absent(reason: "the static \(name) is not next to imagegen", help: installationHelp)
+    }
+    guard try HostLibraries.of(path).isEmpty else {
+      return .absent(
+        reason: "the \(name) next to imagegen is a debug build, which needs libraries that nodes do not have",
+        help: architecture == .x86_64
+          ? "run `scripts/first-run`, and use .build/release/imagegen" : installationHelp)
+    }
+    return .bytes(try HostFile.read(path, limit: 64 << 20))
   }
 
-  /// For work that cannot go on without it.
+  /// Returns the installer's bytes, and throws if there is no installer that runs on nodes.
   public func require() throws(CommandFailure) -> [UInt8] {
-    let bytes: [UInt8]?
-    do throws(HostError) { bytes = try read() } catch { throw .environment(error) }
-    guard let bytes else { throw CommandFailure(status: .environment, message: absence, help: help) }
-    return bytes
+    let program: OnNodeProgram
+    do throws(HostError) { program = try read() } catch { throw .environment(error) }
+    switch program {
+    case .bytes(let bytes): return bytes
+    case .absent(let reason, let help):
+      throw CommandFailure(status: .environment, message: reason, help: help)
+    }
   }
 }
