@@ -27,3 +27,14 @@ class Markers(ShopCase):
         ]:
             self.write(node, FILES[node] + f"override:\n  shop:\n    files:\n      config:\n        text: '{text}'\n")
             self.assertEqual(self.user.run("imagegen check", status).count("error[FL041]"), status, text)
+
+    def test_a_password_in_a_later_url_is_a_warning(self):
+        self.user.edit("name: shop}", "name: shop}\nsecrets: {db: {kind: password}}")
+        path = "profiles/shop/" + SERVICE
+        for url, count in [
+            ("pg://app:hunter2@db/shop", 1), ("pg://app:@A@@db/shop", 0), ("smtp://mail:25 from shop@example.org", 0),
+            ('["smtp://mail:25","shop@example.org"]', 0), ("ssh://git@host:22/shop", 0),
+        ]:
+            self.write(path, FILES[path] + "user: shop\ncredentials: {db: {secret: db}}\n"
+                       f"files: {{config: {{text: 'https://shop/ {url} @A@', fill: {{'@A@': {{secret-value: db}}}}}}}}\n")
+            self.assertEqual(self.user.run("imagegen check").count("warning[FL041]"), count, url)

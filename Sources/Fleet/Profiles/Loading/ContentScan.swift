@@ -49,6 +49,8 @@ enum ContentScan {
               "\(key.isEmpty ? "this" : key) contains a secret in plain text", at: node.span,
               help: ContentScan.help(
                 on: key, isVariable: inVariables, isURL: ContentScan.hasCredentials(text))))
+        } else {
+          warnOfPasswordInLaterURL(of: text, at: node.span, key: key, isCommand: isCommand)
         }
       case .sequence(let elements):
         for (index, element) in elements.enumerated() {
@@ -72,13 +74,30 @@ enum ContentScan {
 
     /// The marker of a reference is not a password, and an `@` in it does not end one.
     private func hasOwnCredentials(_ text: String) -> Bool {
-      guard ContentScan.hasCredentials(text) else { return false }
+      ContentScan.hasCredentials(text) && hasPasswordInURL(text, endingAt: \.isNewline)
+    }
+
+    /// Reports a password in any URL of a text. It is only a warning, because 0.4.0 checked only the first URL.
+    private mutating func warnOfPasswordInLaterURL(
+      of text: String, at span: Span, key: String, isCommand: Bool
+    ) {
+      guard text.utf8.contains(UInt8(ascii: "@")),
+        hasPasswordInURL(text, endingAt: { $0.isWhitespace || "\"',;?".contains($0) })
+      else { return }
+      report.add(
+        Diagnostic(
+          isCommand ? ContentRules.secretInCommand : ContentRules.secretInProfile,
+          "\(key.isEmpty ? "this" : key) contains a URL with a password in plain text", at: span,
+          help: ContentScan.help(on: key, isVariable: inVariables, isURL: true), severity: .warning))
+    }
+
+    private func hasPasswordInURL(_ text: String, endingAt isEnd: (Character) -> Bool) -> Bool {
       var filled: String = text
       for marker in markers.sorted(by: { $0.key.count > $1.key.count }) where !marker.key.isEmpty {
         filled = filled.replacing(marker.key, with: marker.value.scalarText ?? "$")
       }
       return filled.ranges(of: "://").contains {
-        let url = String(filled[$0.lowerBound...].prefix { !$0.isNewline })
+        let url = "://" + String(filled[$0.upperBound...].prefix { $0 != "/" && !isEnd($0) })
         return ContentScan.hasCredentials(url) && !ContentScan.hasMarkerAfterColon(url)
       }
     }
@@ -104,6 +123,8 @@ enum ContentScan {
             help:
               "pass {secret: NAME}, the path of a file, to an option that reads one: every user on the node can read command lines"
           ))
+      } else {
+        warnOfPasswordInLaterURL(of: text, at: node.span, key: key, isCommand: true)
       }
     }
   }
