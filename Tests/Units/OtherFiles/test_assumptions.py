@@ -71,3 +71,11 @@ class UnreadUnits(LintCase):
             "systemd-networkd.service": "[Service]\nType=oneshot\nRemainAfterExit=no\nExecStart=/bin/true\n",
         })
         self.assertEqual(self.imagegen("lint", ".", "--select", "GR032").returncode, 0)
+
+    def test_the_drop_ins_of_two_units_are_kept_apart(self):
+        order = "[Unit]\nAfter=network.target remote-fs.target time-sync.target\n"
+        files = {
+            "api.service.d/site.conf": order + "[Install]\nAlias=api.socket\n",
+            "web.service.d/site.conf": "[Install]\nAlias=web.socket\n",
+        }
+        self.assertEqual(self.found(files), ["IN005", "IN005"])

@@ -16,9 +16,6 @@ final class Installation {
   private var projects: [String: ProjectTexts] = [:]
   private var tops: [String: String] = [:]
 
-  /// That of the entries which stand for the other texts. Nobody asks about it.
-  private static let source: SourceID = SourceID(index: .max)
-
   init(of paths: [String]) { named = paths.map(WorkingFolder().absolute) }
 
   func findings(in host: HostUnits, _ settings: LintSettings, lint: (HostUnits, LintSettings) -> Report)
@@ -85,6 +82,7 @@ final class Installation {
     private let names: [UnitName]
     private var isCompleted: [UnitName: Bool] = [:]
     private var units: UnitSet?
+    private var nextSourceIndex: UInt32 = .max
 
     init(_ host: HostUnits, _ settings: LintSettings) {
       (self.host, self.settings, texts) = (host, settings, host.texts)
@@ -136,6 +134,12 @@ final class Installation {
       }
     }
 
+    /// Returns a new identity for an added entry. These count downwards, so that no real file has the same one.
+    private mutating func makeSource() -> SourceID {
+      defer { nextSourceIndex -= 1 }
+      return SourceID(index: nextSourceIndex)
+    }
+
     private mutating func additions(to name: UnitName, in directory: String, _ project: ProjectTexts)
       -> [UnitFolderEntry]
     {
@@ -144,7 +148,7 @@ final class Installation {
         entries.append(
           UnitFolderEntry(
             path: "default.target.wants/\(name)", content: .link(target: "../\(name)"),
-            source: Installation.source))
+            source: makeSource()))
       }
       let offered: [UnitSetting] = project.dropIns(of: name, in: directory, beside: names).flatMap(\.settings)
       guard !offered.isEmpty else { return entries }
@@ -161,7 +165,7 @@ final class Installation {
       return entries + [
         UnitFolderEntry(
           path: "\(name).d/~installed.conf", content: .file(Array(lines.joined().utf8)),
-          source: Installation.source)
+          source: makeSource())
       ]
     }
   }
