@@ -239,6 +239,20 @@ class Program(unittest.TestCase):
         self.assertEqual(self.run_verb("install", self.made / "2.tar", "--no-start", "--skip", "ND041")[0], 0)
         self.assertEqual(self.run_verb("attest")[0], 0)
 
+    def test_a_damaged_sequence_floor_allows_no_downgrade_and_blocks_no_rollback(self):
+        floor = self.root / "etc/imagegen/floor"
+        for sequence in (2, 3):
+            self.assertEqual(self.install(sequence)[0], 0)
+        for content in (b"", bytes(4096)):
+            floor.write_bytes(content)
+            status, output = self.install(1)
+            self.assertEqual((status, "sequence 1 is lower than 3" in output), (16, True), output)
+            status, output = self.run_verb("rollback", "--no-start")
+            self.assertEqual((status, floor.read_text()), (0, "3\n"), output)
+        floor.write_bytes(b"")
+        status, output = self.run_verb("install", self.made / "1.tar", "--no-start", "--allow-downgrade", 1)
+        self.assertEqual((status, floor.read_text()), (0, "3\n"), output)
+
     def test_a_root_that_does_not_run_needs_no_start(self):
         status, said = self.run_verb("install", self.made / "1.tar")
         self.assertEqual((status, "use --no-start" in said), (43, True), said)

@@ -55,9 +55,9 @@ struct ReleaseTransaction {
     try writeLog(oldID: old?.id, newID: new.id, previousID: previousID, stagesRelease: stagesRelease)
     try removeStagedPointer()
     try createTemporaryPointers(oldID: old?.id, newID: new.id, previousID: previousID)
-    if try Self.readSequenceFloor(in: tree) < new.manifest.sequence {
+    if let floor = try findNewSequenceFloor(for: new.manifest.sequence) {
       // Staging a release syncs the whole file system, including this file.
-      try writeTemporarySequenceFloor(new.manifest.sequence, isDurable: !stagesRelease)
+      try writeTemporarySequenceFloor(floor, isDurable: !stagesRelease)
     }
   }
 
