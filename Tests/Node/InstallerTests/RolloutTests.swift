@@ -375,7 +375,8 @@ import Testing
   @Test(arguments: [
     ["hold", "x"], ["hold", "--for", "1m"], ["hold", "x", "--for", "2d"], ["hold", "x", "--for", "0"],
     ["hold", "a b", "--for", "1m"], ["hold", "x", "--end", "x"], ["check"],
-    ["check", "x", "--manifest", "-"],
+    ["check", "x", "--manifest", "-"], ["verify", "x", "--manifest", "y"], ["stage", "x", "--manifest", "y"],
+    ["install", "x", "--manifest", "y"],
     ["secrets"], ["confirm"], ["install", "x", "--for-good"], ["rollback", "--unless-confirmed"],
     ["stage", "x", "--confirm-within", "1m"], ["status", "--steady", "1s"], ["gc", "--to", "x"],
     ["stage", "x", "--steady", "1s"], ["plan", "x", "--partial"], ["status", "--new"],

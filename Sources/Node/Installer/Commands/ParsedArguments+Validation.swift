@@ -10,6 +10,8 @@ extension ParsedArguments {
     switch command {
     case .kexec:
       try reject(message, if: count != 3 && operands != ["start"])
+    case .verify, .stage, .install:
+      try reject("--manifest is an option of check and plan", if: install.manifestPath != nil)
     case .check, .plan:
       let hasManifest = install.manifestPath != nil
       try reject("--manifest cannot be combined with a bundle", if: hasManifest && count == 1)
