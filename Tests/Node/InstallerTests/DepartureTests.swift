@@ -1,5 +1,6 @@
 import Bundles
 import Host
+import InstallerCalls
 import Requirements
 import Testing
 
@@ -161,6 +162,27 @@ import Testing
       #expect(
         text("etc/systemd/system/demo.service.d/20-more.conf", in: root)
           == "[Unit]\n[Service]\nWorkingDirectory=/opt/demo\n")
+    }
+  }
+
+  @Test func `a read error during eject leaves no unit that needs the installer`() throws {
+    try Demo.with { demo in
+      try install(try bundle(demo), demo)
+      let root = demo.folder + "/copy"
+      let copy = ["sh", "-c", "rm -rf \"$1\" && cp -a \"$0\" \"$1\"", demo.root, root]
+      let eject = ["eject", "--no-start"]
+      let successfulRun = LabCalls()
+      try #require(try HostProgram.run(copy).status == 0)
+      try #require(demo.run(eject, calls: successfulRun, root: root).status == 0)
+      for (index, name) in successfulRun.names.enumerated() where name == "read" {
+        try #require(try HostProgram.run(copy).status == 0)
+        let calls = LabCalls()
+        calls.fail = (index + 1, NodeErrno.io.number)
+        demo.run(eject, calls: calls, root: root)
+        #expect(demo.run(eject, root: root).status == 0, "call \(index + 1)")
+        let dropIn = text("etc/systemd/system/demo.service.d/20-more.conf", in: root)
+        #expect(dropIn == "[Unit]\n[Service]\nWorkingDirectory=/opt/demo\n", "call \(index + 1)")
+      }
     }
   }
 

@@ -64,7 +64,10 @@ struct Ejection {
   private func replaceLinksWithFiles(except droppedPaths: Set<String>) throws(InstallerError) {
     let files = PlainFiles(tree: tree, release: release)
     for path in release.linkedFiles where !droppedPaths.contains(path) {
-      let unitText = path.hasPrefix(NodePaths.unitDirectory) ? release.readFile(at: path, in: tree) : nil
+      var unitText: [UInt8]?
+      if path.hasPrefix(NodePaths.unitDirectory) {
+        unitText = try tree.read(NodePaths.stored(path, in: release.id), limit: Int.max)
+      }
       try files.replaceLink(at: path, content: unitText.map(makeStandaloneUnit))
     }
   }
