@@ -34,7 +34,9 @@ enum CommandName: String, CaseIterable {
     case .probe: Operands(placeholder: "JSON...", allowedCount: 1...64, description: "probes")
     case .hold: Operands(placeholder: "RUN", allowedCount: 0...1, description: "one run")
     case .blank:
-      Operands(placeholder: "PATH...", allowedCount: 0...Self.operandLimit, description: "one bundle")
+      Operands(
+        placeholder: "PATH...", allowedCount: 0...Self.operandLimit,
+        description: "up to \(Self.operandLimit) paths")
     case .kexec:
       Operands(
         placeholder: "FILE...", allowedCount: 1...3,
