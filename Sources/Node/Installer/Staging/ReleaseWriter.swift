@@ -214,12 +214,7 @@ struct ReleaseWriter {
     case .bundle(let bundle):
       try bundle.copy(file, body)
     case .installed(let original):
-      var bodyError: InstallerError?
-      try tree.readChunks(of: NodePaths.stored(file.path, in: original.id)) { chunk throws(InstallerError) in
-        guard bodyError == nil else { return }
-        do throws(InstallerError) { try body(chunk) } catch { bodyError = error }
-      }
-      if let bodyError { throw bodyError }
+      try tree.readChunks(of: NodePaths.stored(file.path, in: original.id), body: body)
     }
   }
 
