@@ -25,7 +25,7 @@ public struct Deployer: Sendable {
   {
     var gatherer = try FactGatherer(deployer: self, options: options, progress: progress)
     try await gatherer.gatherNodeState(isOffline: isOffline)
-    let changesSystems = Planner(gatherer.facts).steps.values.contains(where: \.changesSystem)
+    let changesSystems = gatherer.facts.steps.values.contains(where: \.changesSystem)
     // Nothing is built or copied for a plan that is refused anyway.
     if changesSystems, !makeCheckedPlan(from: gatherer.facts).report.hasErrors {
       await gatherer.gatherSystemPreviews()

@@ -60,16 +60,18 @@ struct FactGatherer {
       await findTargetReleases(for: snapshot)
     }
     if options.isResuming { try requireSameBuild() }
+    facts.steps = Planner(facts).makeSteps()
     guard facts.snapshot != nil else { return }
-    facts.bundlePreviews = await inspector.previewBundles(for: Planner(facts).steps)
+    let previews = await inspector.previewBundles(for: facts.steps)
+    for (name, preview) in previews { facts.steps[name]?.bundlePreview = preview }
     await queryNodesAffectedByMoves()
   }
 
   /// Runs the second round, which builds NixOS systems, copies them to the nodes, and dry-runs their
   /// activation.
   mutating func gatherSystemPreviews() async {
-    let result = await inspector.previewSystems(for: Planner(facts).steps)
-    facts.systemPreviews = result.previews
+    let result = await inspector.previewSystems(for: facts.steps)
+    for (name, preview) in result.previews { facts.steps[name]?.addSystemPreview(preview) }
     facts.systemBuildFindings = result.findings
     await queryNodesAffectedByMoves()
   }
@@ -77,8 +79,12 @@ struct FactGatherer {
   /// Runs the last round, which inspects the data directories and collects the warnings of Nix.
   mutating func gatherDataChanges() async {
     if facts.isTrusted, let snapshot = facts.extendedSnapshot {
-      let inspector = DataInspector(fleet: fleet, steps: Planner(facts).steps)
-      facts.data = await inspector.findChanges(snapshot: snapshot, searchesFleet: options.goal == .release)
+      let inspector = DataInspector(fleet: fleet, steps: facts.steps)
+      let changes = await inspector.findChanges(snapshot: snapshot, searchesFleet: options.goal == .release)
+      for directory in changes.copies {
+        facts.steps[directory.node]?.copiedDataDirectories.append(directory.path)
+      }
+      facts.data = changes
     } else {
       facts.data = DataChanges()
     }

@@ -22,8 +22,8 @@ struct PlanFacts: Sendable {
   var keyHandover: KeyHandover = .init()
   var removedSecrets: [Name: RemovedSecrets] = [:]
   var rollbackTargets: [Name: RollbackTarget] = [:]
-  var bundlePreviews: [Name: NodePreview] = [:]
-  var systemPreviews: [Name: SystemPreview] = [:]
+  /// The step of each node that changes. Each round of gathering adds its results to the steps.
+  var steps: [Name: DeploymentStep] = [:]
   /// The data directories that change, or `nil` before the last round of gathering.
   var data: DataChanges?
 

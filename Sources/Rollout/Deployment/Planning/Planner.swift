@@ -7,28 +7,23 @@ internal import RolloutPlanning
 /// The second stage of planning: computes the plan from the facts. It does no I/O.
 struct Planner {
   private let facts: PlanFacts
-  /// The step of each node that changes.
-  private(set) var steps: [Name: DeploymentStep] = [:]
 
   private var fleet: ConnectedFleet { facts.fleet }
   private var options: DeploymentOptions { facts.options }
+  private var steps: [Name: DeploymentStep] { facts.steps }
   private var isRollback: Bool { options.goal == .rollback }
 
-  /// Creates a planner, and computes the step of each selected node.
   init(_ facts: PlanFacts) {
     self.facts = facts
-    guard facts.isTrusted else { return }
+  }
+
+  /// Returns the step of each selected node that needs a change. The steps have no previews yet.
+  func makeSteps() -> [Name: DeploymentStep] {
     let awaitedNodes = awaitedNodes()
-    for node in facts.selectedNodes {
-      var step = DeploymentStep(
+    return facts.selectedNodes.reduce(into: [:]) { steps, node in
+      steps[node.name] = DeploymentStep(
         node, answer: facts.snapshot?[node.name], rollbackTarget: facts.rollbackTargets[node.name],
         options: options, isAwaited: awaitedNodes.contains(node.name))
-      step?.bundlePreview = facts.bundlePreviews[node.name]
-      if let preview = facts.systemPreviews[node.name] { step?.addSystemPreview(preview) }
-      steps[node.name] = step
-    }
-    for directory in facts.data?.copies ?? [] {
-      steps[directory.node]?.copiedDataDirectories.append(directory.path)
     }
   }
 
