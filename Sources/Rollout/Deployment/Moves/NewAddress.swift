@@ -29,7 +29,8 @@ struct NewAddress: Sendable {
         guard let owner = nodesByName[name] else { continue }
         let knownAddresses = currentRecord[name] ?? []
         for address in nextAddresses.filter({ !knownAddresses.contains($0) }).compactMap({ IPAddress($0) }) {
-          var entry = newAddresses[address] ?? NewAddress(address: address, owner: owner)
+          // Removing the entry lets `peerSteps` grow without being copied.
+          var entry = newAddresses.removeValue(forKey: address) ?? NewAddress(address: address, owner: owner)
           if owner.name != step.node.name { entry.peerSteps.append(step) }
           if !knownAddresses.allSatisfy(nextAddresses.contains) { entry.replacesAnother = true }
           newAddresses[address] = entry
