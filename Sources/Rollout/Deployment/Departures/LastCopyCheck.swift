@@ -21,7 +21,8 @@ struct LastCopyCheck {
     guard let history = node.secretHistory(from: answer) else {
       return node.secretHistoryFindings(for: answer)
     }
-    let missing = findSecretsMissingFromStore(in: history)
+    let missing = Self.findSecretsMissingFromStore(
+      in: history, expectedFiles: node.secrets.files, readStoredValues: readStoredValues)
     var report = Report()
     for name in missing.all.subtracting(discardedNames).sorted() {
       report.merge(lastCopyError(for: name, isDeclared: missing.declared.contains(name)))
@@ -38,28 +39,35 @@ struct LastCopyCheck {
 
   /// Returns the names of the node's secrets whose values are nowhere in the store, and the subset that the
   /// profiles still declare.
-  private func findSecretsMissingFromStore(in history: SecretHistory) -> (
-    all: Set<String>, declared: Set<String>
-  ) {
-    var marksByName: [String: SecretHistory.Mark] = [:]
+  ///
+  /// A secret may have several files, such as a certificate and its key. It is missing if any of them is.
+  static func findSecretsMissingFromStore(
+    in history: SecretHistory, expectedFiles: [DeliveredFile], readStoredValues: () -> [[UInt8]]
+  ) -> (all: Set<String>, declared: Set<String>) {
+    var marksByName: [String: Set<SecretHistory.Mark>] = [:]
     var declaredNames: Set<String> = []
     for (path, file) in history.files {
-      if let expected = node.secrets.files(at: [path]).first {
+      if let expected = expectedFiles.first(where: { $0.path == path }) {
         guard expected.declaration != nil, expected.digest.map(history.mark(digest:)) != file.mark else {
           continue
         }
-        marksByName[expected.name] = file.mark
+        marksByName[expected.name, default: []].insert(file.mark)
         declaredNames.insert(expected.name)
       } else if let key = file.key, SecretFile(key)?.isPrivate ?? !path.hasSuffix(".crt") {
-        marksByName[SecretFile(key)?.name ?? path] = file.mark
+        marksByName[SecretFile(key)?.name ?? path, default: []].insert(file.mark)
       }
     }
     guard !marksByName.isEmpty else { return ([], []) }
     // The profiles may have dropped or renamed a secret that the store still has.
-    let storeFiles = (try? fleet.secrets.files()) ?? []
-    let storedMarks = Set(storeFiles.compactMap { (try? fleet.secrets.read($0)).map(history.mark(of:)) })
-    let missingNames = Set(marksByName.filter { !storedMarks.contains($0.value) }.keys)
+    let storedMarks = Set(readStoredValues().map(history.mark(of:)))
+    let missingNames = Set(marksByName.filter { !$0.value.isSubset(of: storedMarks) }.keys)
     return (missingNames, declaredNames.intersection(missingNames))
+  }
+
+  /// Returns the contents of the store's files. A file that cannot be read does not count as a copy.
+  private func readStoredValues() -> [[UInt8]] {
+    let files = (try? fleet.secrets.files()) ?? []
+    return files.compactMap { try? fleet.secrets.read($0) }
   }
 
   /// Returns the error that the store lacks the node's value of a secret, with help to recover or discard it.
