@@ -432,9 +432,11 @@ class FirstBoot(NodeCase):
         for answer, reason in ((500, ""), "HTTP 500"), ("cut", "connection error"):
             with self.subTest(reason):
                 hook = self.serve(answer)
-                self.configure(peers=(), more={"webhook_url": f"https://127.0.0.1:{hook.port}/"})
-                # Both the fleet's authority and the system's authorities accept the receiver.
-                _, log, _, _ = self.run_step("cluster-health", environment={"CURL_CA_BUNDLE": self.good + "-ca.crt"})
+                self.configure(peers=(), more={"webhook_url": f"https://127.0.0.1:{hook.port}/", "tls": {"enabled": False}})
+                # Two of the node's authorities accept the receiver.
+                plan = self.root / "etc/imagegen/first-boot.json"
+                plan.write_text(json.dumps(json.loads(plan.read_text()) | {"authorities": ["/etc/ssl/node-ca.crt"] * 2}))
+                _, log, _, _ = self.run_step("cluster-health")
                 self.assertEqual((len(hook.requests), log[-1]), (1, f"WARN cannot send the report: {reason}"))
 
     def test_the_report_quotes_no_value_from_a_service(self):
