@@ -97,3 +97,19 @@ class Loader(unittest.TestCase):
         command = re.search("run `(.*?)` on the node", self.check(21))[1]
         self.user.run(f"""cp -a $NODE $NODE.cached; /sbin/{command} -r $NODE.cached
             imagegen-install check out/shop/web1/bundle/*.tar --root $NODE.cached""")
+
+    def test_a_library_that_was_added_to_a_shipped_directory_is_found(self):
+        profile = self.profiles / "services/added.yaml"
+        self.addCleanup(profile.unlink)
+        install = "imagegen-install install out/shop/web1/bundle/*.tar --no-start --root $NODE.added"
+
+        def build_release(script):
+            self.user.run(f"{PRELUDE}NAME=added HOME=/opt/added PROFILE={profile}; rm -f $PROFILE{SERVICE % script}")
+            self.build({"added"})
+
+        build_release("mkdir lib; touch lib/{1..300}; program")
+        self.user.run(f"cp -a $NODE $NODE.added; {install}")
+        build_release("program -lone $runpath$HOME/lib")
+        self.assertIn("libone.so", self.user.run(install, 21))
+        self.user.run(f"install $PARTS/libone.so $NODE.added/var/lib/imagegen/releases/*/files/opt/added/lib; {install}")
+        self.assertTrue(self.starts("added", "$NODE.added"))

@@ -67,28 +67,10 @@ final class CommandChecks: NodeCheck {
     case .treeFile:
       unit.hasUnknownVariables = true
     case .directory, .link, nil:
-      if let content = try readUnmanagedFile(at: path) {
-        unit.addEnvironmentFile(content)
-      } else if path == value {
+      if path == value {
         addFinding(.environmentFile, "environment file \(path) does not exist", subject: subject)
       }
     }
-  }
-
-  /// Returns the content of a file on the node, or `nil` if it is missing or belongs to the active release.
-  ///
-  /// A file that was added to a shipped directory is stored in the active release, but moves on to the next one.
-  private func readUnmanagedFile(at path: String) throws(InstallerError) -> [UInt8]? {
-    guard let resolvedPath = try tree.resolved(path), try tree.status(resolvedPath)?.kind == .file else {
-      return nil
-    }
-    if let active, let installedPath = active.path(ofStored: resolvedPath) {
-      let addedPaths = Set(try WrittenFiles(in: tree, of: active).paths)
-      guard addedPaths.contains(installedPath) || addedPaths.containsAncestor(of: installedPath) else {
-        return nil
-      }
-    }
-    return try tree.read(resolvedPath, limit: UnitText.limit)
   }
 
   /// Checks that an `Environment=` line neither injects code nor sets an unsafe library search path.

@@ -114,7 +114,7 @@ final class Inspection {
       $0.fileClass == .program || $0.path.hasPrefix(NodePaths.unitDirectory)
     }
     guard let bundle, runsAnything else { return }
-    let files = PlannedFileSystem(context.tree, bundle: bundle, treeLinks: treeLinks)
+    let files = PlannedFileSystem(context.tree, bundle: bundle, active: active, treeLinks: treeLinks)
     let units = try CommandChecks(inspection: self).checkCommands(in: files)
     let reader = ProgramReader(files, bundle: bundle, keptBlobs: keptBlobs)
     try ProgramChecks(inspection: self).checkPrograms(of: units, reader: reader)

@@ -29,15 +29,19 @@ final class PlannedFileSystem {
 
   private let tree: NodeTree
   private let bundle: OpenBundle
+  private let active: InstalledRelease?
   /// The directory that will hold the release's files. Their installed paths are links into it.
   private let releaseDirectory: String
   private let trees: [BundleManifest.File]
   private var plannedEntries: [String: Entry] = [:]
   private var missingPaths: Set<String> = []
+  /// The paths of the active release's `WrittenFiles`, or `nil` until they are needed.
+  private var writtenPaths: Set<String>?
 
-  init(_ tree: NodeTree, bundle: OpenBundle, treeLinks: [String]) {
+  init(_ tree: NodeTree, bundle: OpenBundle, active: InstalledRelease?, treeLinks: [String]) {
     self.tree = tree
     self.bundle = bundle
+    self.active = active
     releaseDirectory = NodePaths.release(bundle.digest.description) + "/files"
     trees = bundle.manifest.trees
     add(.link(target: "/" + releaseDirectory), at: BundleManifest.activeFiles)
@@ -112,15 +116,32 @@ final class PlannedFileSystem {
     if let profilePath = profilePath(of: path) {
       guard planned == nil, !missingPaths.contains(path) else { return planned }
       plannedEntries[path] = try treeEntry(at: profilePath)
+      if plannedEntries[path] == nil { plannedEntries[path] = try findWrittenEntry(at: profilePath) }
       if plannedEntries[path] == nil { missingPaths.insert(path) }
       return plannedEntries[path]
     }
     if case .link = planned { return planned }
-    guard let status = try tree.find(path) else { return planned }
+    guard let status = try tree.find(path) else {
+      return planned == nil ? try findWrittenEntry(at: path) : planned
+    }
     if status.kind != .link { location.hostEntries.append((path, status)) }
     if planned != nil || status.kind == .directory { return .directory }
     guard status.kind == .link else { return .hostFile(size: status.size) }
     return try tree.link(path).map { .link(target: $0) }
+  }
+
+  /// Returns a link to what was added to a shipped directory at this installed path, or `nil` if nothing was.
+  ///
+  /// Such a file is stored in the active release, but stays available after the switch.
+  private func findWrittenEntry(at path: String) throws(InstallerError) -> Entry? {
+    guard let active, active.manifest.trees.contains(where: { $0.encloses(path) }) else { return nil }
+    let storedPath = NodePaths.stored(path, in: active.id)
+    guard try tree.find(storedPath) != nil else { return nil }
+    if writtenPaths == nil { writtenPaths = Set(try WrittenFiles(in: tree, of: active).paths) }
+    guard let writtenPaths, writtenPaths.contains(path) || writtenPaths.containsAncestor(of: path) else {
+      return nil
+    }
+    return .link(target: "/" + storedPath)
   }
 
   /// Returns the entry at a path inside one of the bundle's directory trees, or `nil` if there is none.
