@@ -15,7 +15,7 @@ class EarlierShop(BackupCase):
         """Deploys the shop, and saves its first two orders on another host."""
         self.repository(SHOP)
         output = self.type("imagegen init profiles/shop --app app/serve --port 8000 --backup")
-        self.write(FAR)
+        self.write({name: text.replace("services=:", "services:") for name, text in FAR.items()})
         self.follow(output)
         self.type(f"""echo {ADDRESS} | imagegen lab secrets set backup-repository; imagegen lab deploy shop --yes --start-empty
             imagegen lab run web1 restic -- init""")
@@ -24,7 +24,8 @@ class EarlierShop(BackupCase):
 
     def follow_upgrade_steps(self):
         """Makes the edits that docs/operating/upgrading.md asks for."""
-        self.assertIn("PR150", self.type("imagegen check"))
+        self.assertLessEqual({"PR147", "PR150"}, set(re.findall(r"warning\[(\w+)", self.type("imagegen check"))))
+        self.write(FAR)
         backup = self.profiles / "services/backup.yaml"
         backup.write_text(re.sub(r"(?m)^( +)text: \|\n(?:(?:\1 .*)?\n)+", r"\1builtin: backup\n", backup.read_text()))
         self.type(f"sed -i 's/imagegen: 0.4.0/imagegen: 0.5.0/' profiles/shop/fleet.yaml; {COMMIT}")
