@@ -97,7 +97,7 @@ package enum DownloadCache {
   ) throws(CommandFailure) -> String {
     let reason: String
     do throws(HostError) {
-      let program = HostProgram.find(words[0]) ?? HostProgram.find("/sbin/" + words[0]) ?? words[0]
+      let program = HostProgram.findSystemProgram(named: words[0]) ?? words[0]
       let result = try HostProgram.run(
         [program] + words.dropFirst(), directory: directory, seconds: timeLimit)
       if result.status == 0 { return String(decoding: result.output, as: UTF8.self) }

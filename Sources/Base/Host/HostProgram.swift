@@ -35,6 +35,11 @@ public enum HostProgram {
     return nil
   }
 
+  /// Returns the path of a program on `PATH` or in an sbin directory, which Debian omits from an ordinary user's `PATH`.
+  public static func findSystemProgram(named name: String) -> String? {
+    find(name) ?? find("/usr/sbin/" + name) ?? find("/sbin/" + name)
+  }
+
   private static func isProgram(_ path: String) -> Bool {
     unsafe (try? path.call("find") { unsafe linux_is_program($0) }) == 1
   }

@@ -17,7 +17,7 @@ enum FirmwareFiles {
   )] {
     guard !directories.isEmpty, !modules.isEmpty else { return [] }
     let result = try HostProgram.run(
-      [HostProgram.find("modinfo") ?? "/sbin/modinfo", "--field=firmware", "--"] + modules)
+      [HostProgram.findSystemProgram(named: "modinfo") ?? "modinfo", "--field=firmware", "--"] + modules)
     return Set(String(decoding: result.output, as: UTF8.self).split(separator: "\n")).sorted().compactMap {
       name in
       let paths = directories.flatMap { directory in ["", ".xz", ".zst"].map { "\(directory)/\(name)\($0)" } }

@@ -10,12 +10,7 @@ enum ImagePackages {
 
   /// Names all that this host lacks, so that one installation is enough; `nil` if it lacks none.
   static var help: String? {
-    let missing: [String] = programs.filter { !isInstalled($0.program) }.map(\.package)
+    let missing = programs.filter { HostProgram.findSystemProgram(named: $0.program) == nil }.map(\.package)
     return missing.isEmpty ? nil : "run `apt-get install \(missing.joined(separator: " "))`"
-  }
-
-  /// Also looks in /sbin, as `DownloadCache.run` does. Debian leaves it out of an ordinary user's `PATH`.
-  private static func isInstalled(_ program: String) -> Bool {
-    HostProgram.find(program) != nil || HostProgram.find("/sbin/" + program) != nil
   }
 }

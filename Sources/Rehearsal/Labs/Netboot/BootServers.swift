@@ -37,9 +37,7 @@ public struct BootServers: Sendable {
 
   /// The path of a program of the system's, which are not on everybody's PATH.
   public static func find(_ program: String, package: String) throws(LabError) -> String {
-    for name in [program, "/usr/sbin/\(program)", "/sbin/\(program)"] {
-      if let path = HostProgram.find(name) { return path }
-    }
+    if let path = HostProgram.findSystemProgram(named: program) { return path }
     throw .missing(program: program, package: package)
   }
 
