@@ -57,6 +57,7 @@ extension Compatibility {
     case strictLibrarySearch
     case unrestrictedContainerHost
     case dataOfOptionalDependencies
+    case passwordsInAllURLs
   }
 
   /// A row of the table that `imagegen explain fleet.imagegen` prints.
@@ -234,6 +235,12 @@ extension Compatibility.Change {
         situation: "Other services name an `existing-unit` without directories only in `wants` or `after`",
         before: "backups and moves assume that it has no data",
         after: "they assume that it has data, unless it says `has-data: false`")
+    case .passwordsInAllURLs:
+      .init(
+        since: "0.5.0",
+        situation: "A text has several URLs, and a password in one after the first (FL041, FL042)",
+        before: "warning",
+        after: "error")
     }
   }
 }

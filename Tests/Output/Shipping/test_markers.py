@@ -38,3 +38,20 @@ class Markers(ShopCase):
             self.write(path, FILES[path] + "user: shop\ncredentials: {db: {secret: db}}\n"
                        f"files: {{config: {{text: 'https://shop/ {url} @A@', fill: {{'@A@': {{secret-value: db}}}}}}}}\n")
             self.assertEqual(self.user.run("imagegen check").count("warning[FL041]"), count, url)
+
+    def test_a_password_in_a_later_url_is_an_error_once_the_fleet_names_the_version(self):
+        urls = "'https://shop/ pg://app:hunter2@db/shop'"
+        node, service = "profiles/shop/nodes/web1.yaml", "profiles/shop/" + SERVICE
+        for version, severity, status in [("0.4.0", "warning", 0), ("0.5.0", "error", 1)]:
+            fleet = "profiles/shop/fleet.yaml"
+            self.write(fleet, FILES[fleet].replace("name: shop}", f"name: shop, imagegen: {version}}}"))
+            for path, text, code, advice in [
+                (service, FILES[service] + f"environment: {{LINKS: {urls}}}\n", "FL041", "{secret-value: NAME"),
+                (node, FILES[node] + f"override: {{shop: {{environment: {{LINKS: {urls}}}}}}}\n", "FL041", "{secret-value: NAME"),
+                (service, FILES[service].replace("server}]", f"server}}, {urls}]"), "FL042", "can read command lines"),
+            ]:
+                self.write(path, text)
+                output = self.user.run("imagegen check", status)
+                self.assertIn(f"{severity}[{code}]", output)
+                self.assertIn(advice, output)
+                self.write(path, FILES[path])

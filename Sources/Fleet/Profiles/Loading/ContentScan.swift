@@ -4,13 +4,17 @@ internal import YAMLSources
 
 /// What is wrong with a text wherever it stands in a profile: placeholders and secrets.
 enum ContentScan {
-  static func report(on tree: YAMLNode) -> Report {
-    var scan = Scan()
+  private static let commandHelp: String =
+    "pass {secret: NAME}, the path of a file, to an option that reads one: every user on the node can read command lines"
+
+  static func report(on tree: YAMLNode, compatibility: Compatibility) -> Report {
+    var scan = Scan(compatibility: compatibility)
     scan.visit(tree, key: "", isCommand: false)
     return scan.report
   }
 
   private struct Scan {
+    let compatibility: Compatibility
     var report = Report()
     /// Whether the node that is visited is among the variables of a service or a task.
     var inVariables = false
@@ -50,7 +54,7 @@ enum ContentScan {
               help: ContentScan.help(
                 on: key, isVariable: inVariables, isURL: ContentScan.hasCredentials(text))))
         } else {
-          warnOfPasswordInLaterURL(of: text, at: node.span, key: key, isCommand: isCommand)
+          reportPasswordInLaterURL(of: text, at: node.span, key: key, isCommand: isCommand)
         }
       case .sequence(let elements):
         for (index, element) in elements.enumerated() {
@@ -77,8 +81,8 @@ enum ContentScan {
       ContentScan.hasCredentials(text) && hasPasswordInURL(text, endingAt: \.isNewline)
     }
 
-    /// Reports a password in any URL of a text. It is only a warning, because 0.4.0 checked only the first URL.
-    private mutating func warnOfPasswordInLaterURL(
+    /// Reports a password in any URL of a text. Earlier versions checked only the first URL.
+    private mutating func reportPasswordInLaterURL(
       of text: String, at span: Span, key: String, isCommand: Bool
     ) {
       guard text.utf8.contains(UInt8(ascii: "@")),
@@ -88,7 +92,9 @@ enum ContentScan {
         Diagnostic(
           isCommand ? ContentRules.secretInCommand : ContentRules.secretInProfile,
           "\(key.isEmpty ? "this" : key) contains a URL with a password in plain text", at: span,
-          help: ContentScan.help(on: key, isVariable: inVariables, isURL: true), severity: .warning))
+          help: isCommand
+            ? ContentScan.commandHelp : ContentScan.help(on: key, isVariable: inVariables, isURL: true),
+          severity: compatibility.includes(.passwordsInAllURLs) ? .error : .warning))
     }
 
     private func hasPasswordInURL(_ text: String, endingAt isEnd: (Character) -> Bool) -> Bool {
@@ -120,11 +126,9 @@ enum ContentScan {
         report.add(
           Diagnostic(
             ContentRules.secretInCommand, "the command line contains a secret", at: node.span,
-            help:
-              "pass {secret: NAME}, the path of a file, to an option that reads one: every user on the node can read command lines"
-          ))
+            help: ContentScan.commandHelp))
       } else {
-        warnOfPasswordInLaterURL(of: text, at: node.span, key: key, isCommand: true)
+        reportPasswordInLaterURL(of: text, at: node.span, key: key, isCommand: true)
       }
     }
   }

@@ -18,10 +18,11 @@ struct ProfileDocument {
   var damage: [Damage] = []
 
   /// Reads a file, parses it and holds it against its schema; a file is named like what it declares.
-  static func read(_ path: String, kind: DocumentKind, name: Name?, source: SourceID, reading: ProfileReading)
-    -> ProfileDocument
-  {
-    var document: ProfileDocument = read(path, kind: kind, name: name, source: source)
+  static func read(
+    _ path: String, kind: DocumentKind, name: Name?, source: SourceID, reading: ProfileReading,
+    compatibility: Compatibility
+  ) -> ProfileDocument {
+    var document = read(path, kind: kind, name: name, source: source, compatibility: compatibility)
     guard reading == .salvaging, document.report.hasErrors else { return document }
     let directory: Substring = WorkingFolder().absolute(path).split(separator: "/").dropLast().last ?? ""
     document.salvage(
@@ -32,12 +33,13 @@ struct ProfileDocument {
   }
 
   private static func read(
-    _ path: String, unsaved: [UInt8]? = nil, kind: DocumentKind, name: Name?, source: SourceID
+    _ path: String, unsaved: [UInt8]? = nil, kind: DocumentKind, name: Name?, source: SourceID,
+    compatibility: Compatibility
   ) -> ProfileDocument {
     do throws(HostError) {
       let bytes: [UInt8] =
         if let unsaved { unsaved } else { try HostFile.read(path, limit: ProfileLimits.fileBytes) }
-      var document = parse(bytes, kind: kind, source: source)
+      var document = parse(bytes, kind: kind, source: source, compatibility: compatibility)
       document.digest = SHA256.digest(of: bytes)
       if let tree = document.tree, let name { document.take(nameReport(tree, kind: kind, file: name)) }
       return document
@@ -56,7 +58,11 @@ struct ProfileDocument {
   }
 
   /// Parses a file's bytes and holds them against the schema of its kind.
-  static func parse(_ bytes: [UInt8], kind: DocumentKind, source: SourceID) -> ProfileDocument {
+  ///
+  /// A fleet's file names its own version, so `compatibility` applies only to the other kinds.
+  static func parse(
+    _ bytes: [UInt8], kind: DocumentKind, source: SourceID, compatibility: Compatibility = .unversioned
+  ) -> ProfileDocument {
     let parsed = YAMLDocument.parse(bytes, source: source)
     var document = ProfileDocument(
       tree: parsed.value, isWhole: !parsed.report.hasErrors, digest: nil, report: parsed.report)
@@ -75,7 +81,8 @@ struct ProfileDocument {
     tree = validation.canonicalForms.applied(to: tree)
     document.tree = tree
     if !kind.isComposed, hasName { validation.report.merge(Completeness.report(on: tree, as: kind.schema)) }
-    let content = ContentScan.report(on: tree)
+    let content = ContentScan.report(
+      on: tree, compatibility: kind == .fleet ? Compatibility(fleetDocument: tree) : compatibility)
     // A placeholder says it all: of course it is no address.
     let placeholders = content.diagnostics.filter { $0.code == ContentRules.placeholder.code }
     let said = Set((placeholders + document.report.diagnostics).compactMap(\.span))
@@ -130,7 +137,11 @@ extension ProfileDocument {
   /// Reads a node's file.
   static func read(_ file: ProfileSet.NodeFile) -> ProfileDocument {
     file.unsaved == nil
-      ? read(file.path, kind: .node, name: file.name, source: file.source, reading: file.reading)
-      : read(file.path, unsaved: file.unsaved, kind: .node, name: file.name, source: file.source)
+      ? read(
+        file.path, kind: .node, name: file.name, source: file.source, reading: file.reading,
+        compatibility: file.compatibility)
+      : read(
+        file.path, unsaved: file.unsaved, kind: .node, name: file.name, source: file.source,
+        compatibility: file.compatibility)
   }
 }

@@ -18,6 +18,7 @@ public struct ProfileLoader {
   private let reading: ProfileReading
   private var damage: [Damage] = []
   private var usesBase: Bool = false
+  private var compatibility: Compatibility = .unversioned
 
   /// Reads `fleet.yaml`, services and roles of `folder`, and of the fleet it uses; lists nodes.
   ///
@@ -76,6 +77,7 @@ public struct ProfileLoader {
   /// The fleet, put over the one it uses. Without one there is still what `key+` adds to and null
   /// unsets: nothing.
   private mutating func compose(_ tree: YAMLNode, in own: ProfileFolder) -> YAMLNode {
+    compatibility = Compatibility(fleetDocument: tree)
     var base: YAMLNode?
     if let used = baseFolder(of: tree, in: own) {
       folders.append(used.folder)
@@ -86,6 +88,7 @@ public struct ProfileLoader {
           ProfileRules.exclusiveKeys, "a fleet used by another fleet cannot use a third one", at: nested.span,
           related: [Label("it is used here", at: used.span)], help: "use that fleet directly")
       }
+      if tree["fleet"]?["imagegen"] == nil, let base { compatibility = Compatibility(fleetDocument: base) }
       checkNames(in: used.folder)
       loadFolders(used.folder)
       usesBase = nodes.isEmpty
@@ -218,7 +221,8 @@ public struct ProfileLoader {
     }
     let source = registry.register(path)
     if kind == .node {
-      nodes[name] = ProfileSet.NodeFile(name: name, folder: folder, source: source, reading: reading)
+      nodes[name] = ProfileSet.NodeFile(
+        name: name, folder: folder, source: source, reading: reading, compatibility: compatibility)
       return
     }
     let document = read(file, in: folder, kind: kind, name: name, source: source)
@@ -260,7 +264,8 @@ public struct ProfileLoader {
     _ file: String, in folder: ProfileFolder, kind: DocumentKind, name: Name?, source: SourceID
   ) -> ProfileDocument {
     let document = ProfileDocument.read(
-      folder.path + "/" + file, kind: kind, name: name, source: source, reading: reading)
+      folder.path + "/" + file, kind: kind, name: name, source: source, reading: reading,
+      compatibility: compatibility)
     report.merge(document.report)
     if let digest = document.digest {
       digests.append(ProfileSet.InputDigest(path: folder.prefix + file, digest: digest, source: source))

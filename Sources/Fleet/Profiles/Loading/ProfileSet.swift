@@ -15,6 +15,7 @@ public struct ProfileSet: Sendable {
     /// Its place in the registry.
     public let source: SourceID
     var reading: ProfileReading = .strict
+    var compatibility: Compatibility = .unversioned
     /// A text that takes the place of the file.
     var unsaved: [UInt8]?
 
