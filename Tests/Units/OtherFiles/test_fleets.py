@@ -230,6 +230,13 @@ class AcceptedFindings(FleetCase):
         self.write(fleet() | node(1, "disk: {layout: lvm, device: /dev/sda, size: 40GiB, volumes: {root: rest}}\n"))
         self.assert_always_shown("DK009", "warning")
 
+    def test_a_warning_that_is_raised_to_an_error_does_not_prevent_a_baseline(self):
+        self.write(fleet() | node(1, "disk: {layout: lvm, device: /dev/sda, size: 40GiB, volumes: {root: rest}}\n"))
+        self.write(service("web", UNIT_WARNING), fresh=False)
+        self.configure("severity: {DK009: error}")
+        self.assertIn("error[DK009]", self.run_with_status(1, "lint", "--all", "--baseline", "known.json", "--write-baseline"))
+        self.assertIn("LC012", (self.top / "known.json").read_text())
+
     def test_a_secret_is_protected_where_the_fleets_version_makes_that_a_warning(self):
         earlier = FLEET.replace("0.5.0", "0.1.0") + "secrets: {db: {kind: given}}\n"
         lines = "credentials: {db: {secret: db}}\nenvironment: {DB_PASSWORD: {secret: db}}\n"

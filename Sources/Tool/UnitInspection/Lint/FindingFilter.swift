@@ -8,6 +8,8 @@ struct FindingFilter {
   private(set) var mandatory: Report = .init()
   /// The other findings that are selected and not ignored. Exceptions for files and the baseline may still hide them.
   private(set) var optional: Report = .init()
+  /// Whether a profile has an error, which hides other findings. A warning that `severity` raises hides none.
+  private(set) var hasProfileErrors: Bool = false
 
   private let run: LintRun
   private let raisesSeverities: Bool
@@ -21,6 +23,7 @@ struct FindingFilter {
   /// - Parameter errorsAreMandatory: Whether the report's errors stop a build, so that nothing may hide them.
   mutating func add(_ report: Report, errorsAreMandatory: Bool = true) {
     let settings = run.setup.settings
+    if errorsAreMandatory, report.hasErrors { hasProfileErrors = true }
     for var finding in report.diagnostics {
       let configured = settings.severities[finding.code] ?? finding.severity
       let severity = raisesSeverities ? configured : min(configured, finding.severity)

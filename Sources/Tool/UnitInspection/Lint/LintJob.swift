@@ -65,7 +65,7 @@ struct LintJob {
     answer.report.merge(filter.mandatory)
     if request.task == .writeBaseline {
       // An error in a profile hides other findings, which the baseline would lose.
-      if !filter.mandatory.hasErrors {
+      if !filter.hasProfileErrors {
         let known = run.withoutTastes(found, in: answer.hosts)
         answer.baseline = try BaselineFile(for: run.setup).write(known, registry: run.registry)
       }
@@ -120,7 +120,7 @@ struct LintJob {
       }
     }
     // A line of a profile may be wrong only on another node, and an error hides other findings.
-    if !filter.mandatory.hasErrors {
+    if !filter.hasProfileErrors {
       let fleets = selection.fleets.map(\.context.profiles.folder)
       let directories = request.units.includesAllNodes ? [request.units.profiles] : fleets
       scope.profileFolders = directories.map(run.setup.place.absolute)
