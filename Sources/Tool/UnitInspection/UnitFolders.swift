@@ -129,7 +129,8 @@ struct UnitFolders {
   /// Adds a file or a folder that is asked about. A file is read with its neighbours.
   mutating func add(_ path: String, mayBeEmpty: Bool = false) throws(CommandFailure) {
     if path == UnitPlaces.input { return try addInput() }
-    if places.name != nil, path != places.tree, (try? HostFile.status(path))?.kind == .directory {
+    let isOperand = path != places.tree || places.paths.contains(path)
+    if places.name != nil, isOperand, (try? HostFile.status(path))?.kind == .directory {
       throw .usage("--name needs a file, and \(path) is a directory")
     }
     let range: Range<Int>

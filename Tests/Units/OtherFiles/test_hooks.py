@@ -87,6 +87,13 @@ class Hooks(LintCase):
         self.write({"roles/override.conf.j2": "[Service]\nLimitNOFILE={{ files }}\n"})
         self.assertIn("1 drop-in", self.run_hook("roles/override.conf.j2", hook="id: imagegen-lint, files: ^roles/"))
 
+    def test_a_name_for_the_whole_tree_is_refused(self):
+        self.write({"units/a.service": FIXABLE})
+        result = self.imagegen("lint", "--within", "units", "--name", "b.service", "units")
+        self.assertEqual(result.returncode, 2)
+        self.assertIn("--name needs a file, and units is a directory", result.stderr)
+        self.assertNotEqual(self.imagegen("lint", "--within", "units", "--name", "b.service", "units/a.service").returncode, 2)
+
     def test_a_path_that_is_not_in_the_tree_is_refused(self):
         self.write({"units/a.service": FIXABLE, "b.service": FIXABLE})
         for path, cause in [("b.service", "is not below units"), ("units/c.service", "does not exist")]:
