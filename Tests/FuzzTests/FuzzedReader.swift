@@ -78,7 +78,8 @@ enum FuzzedReader: String, CaseIterable {
         return
       }
       precondition(!(100..<200).contains(status) && body.count < bytes.count, "an answer has a header")
-      _ = ByteMatcher.mismatch(in: body, expectedFields: [(key: "status", value: "ok")], expectedText: nil)
+      _ = ByteMatcher.mismatch(
+        in: body, expectedFields: [(key: "status", value: "ok")], expectedText: nil, redactingWith: { $0 })
       precondition(
         WebClient.printableExcerpt(of: body)?.utf8.allSatisfy { (32...126).contains($0) } ?? true,
         "words fit on a line")

@@ -37,7 +37,8 @@ struct FirstBootStep {
     guard let probe else { return true }
     let prober = Prober(calls: run.calls, clients: clients)
     let isHealthy = run.poll(timeoutMilliseconds: timeoutMilliseconds) {
-      prober.failureReason(of: probe)
+      // A step does not know the service's secrets, so it logs no value from a response.
+      prober.failureReason(of: probe, redactingWith: { _ in nil })
     } onNewReason: { reason in
       logWaiting(reason: reason, quorum: probe.quorum)
     }

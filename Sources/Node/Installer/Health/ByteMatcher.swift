@@ -10,7 +10,7 @@ enum ByteMatcher {
   /// `redact` returns an unexpected value without its secrets, or `nil` if the description must omit the value.
   static func mismatch(
     in body: [UInt8], expectedFields: [(key: String, value: String)], expectedText: String?,
-    redactingWith redact: (String) -> String? = { $0 }
+    redactingWith redact: (String) -> String?
   ) -> String? {
     if let expectedText {
       let expectedBytes = trimmingWhitespace(from: Array(expectedText.utf8)[...])

@@ -16,9 +16,7 @@ struct Prober {
   /// Runs a probe once and returns the reason why it fails, or `nil` if it passes.
   ///
   /// `redact` returns a value from the response without its secrets, or `nil` if the reason must omit the value.
-  func failureReason(
-    of probe: BundleManifest.Probe, redactingWith redact: (String) -> String? = { $0 }
-  ) -> String? {
+  func failureReason(of probe: BundleManifest.Probe, redactingWith redact: (String) -> String?) -> String? {
     let host = Self.connectionAddress(forBindAddress: probe.address)
     switch probe.kind {
     case .tcp(let port):
