@@ -129,7 +129,7 @@ struct Invariants {
       }
     }
     // I9: the floor is a number and no lower than before.
-    #expect(Self.number(root + "/etc/imagegen/floor") >= floorBefore, "\(label())")
+    #expect(Self.number(root + "/etc/imagegen/floor") >= max(floorBefore, 0), "\(label())")
     try secretIsClosed(root, label())
   }
 

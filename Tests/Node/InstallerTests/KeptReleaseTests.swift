@@ -30,6 +30,25 @@ import Testing
     try [answer("status", demo)["sequence"]?.number ?? 0] + kept(demo).map(\.sequence)
   }
 
+  @Test(.requires(.openSSL)) func `the floor of a staged release is synced before it counts`() throws {
+    try Demo.with { demo in
+      try install(1...1, demo)
+      let bundle = try demo.write(Demo.draft(2).bytes(demo.signer), "release")
+      try #require(demo.run("stage", bundle).status == 0)
+      let calls = LabCalls()
+      let outcome = demo.run(["install", bundle, "--secrets", demo.secrets, "--no-start"], calls: calls)
+      try #require(outcome.status == 0, "\(outcome.errors)")
+      let steps = calls.changes.compactMap { change in
+        switch change {
+        case .sync("etc/imagegen/floor.new"): "sync"
+        case .rename("etc/imagegen/floor.new", _): "rename"
+        default: nil as String?
+        }
+      }
+      #expect(steps == ["sync", "rename"])
+    }
+  }
+
   @Test(.requires(.openSSL)) func `a node returns to any of three releases, and keeps its floor`() throws {
     try Demo.with { demo in
       try install(1...5, demo)

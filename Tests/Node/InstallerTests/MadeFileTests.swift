@@ -108,6 +108,23 @@ import Testing
     }
   }
 
+  @Test func `a backup from an earlier run never replaces a file`() throws {
+    try Demo.with { demo in
+      let before = try run(demo)
+      let staleBackup = demo.root + "/etc/demo/.1.conf.former~"
+      try HostFile.write(Array("stale\n".utf8), to: staleBackup, mode: 0o600)
+      let calls = LabCalls()
+      // The run is killed while it writes the release, which is after its log and before its renames.
+      calls.before = { [unowned calls] _, call in
+        if case .syncAll? = calls.changes.last, calls.killBefore == nil { calls.killBefore = call - 1 }
+      }
+      demo.run(try install(2, demo), calls: calls)
+      try #require(calls.isDead)
+      #expect(demo.run("recover").status == ExitCode.recoveredOld.rawValue)
+      #expect(try files(demo.root) == before)
+    }
+  }
+
   @Test func `a release that is not confirmed gives back the former files, and takes its own along`() throws {
     try Demo.with { demo in
       let before = try run(demo)

@@ -37,7 +37,8 @@ struct InstallJob {
     let checkpoint = Checkpoint(activeRelease: old, in: context)
     let releaseSwitch = ReleaseSwitch(from: old, to: new, previousID: old?.id, activation: activation)
     do throws(InstallerError) {
-      try releaseSwitch.begin(settingAside: foreignFiles, hiding: hiddenNames)
+      try releaseSwitch.begin(
+        isAlreadyStaged: prepared.isStaged, settingAside: foreignFiles, hiding: hiddenNames)
       if !prepared.isStaged { try prepared.write() }
       try recordDatabases(of: new)
       try holdUnitsForRestore(from: old, to: new)

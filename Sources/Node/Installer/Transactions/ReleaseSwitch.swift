@@ -28,18 +28,19 @@ final class ReleaseSwitch {
   ///
   /// - Parameters:
   ///   - stagesRelease: Whether the new release is deleted if the transaction is undone.
+  ///   - isAlreadyStaged: Whether an earlier `stage` has written the new release.
   ///   - foreignFiles: The host's files and local edits to rename to `PATH.before-imagegen`.
   ///   - hiddenNames: The dot-file names, by path, for files of packages or the old release that are in the way.
   func begin(
-    stagesRelease: Bool = true, settingAside foreignFiles: Set<String> = [],
+    stagesRelease: Bool = true, isAlreadyStaged: Bool = false, settingAside foreignFiles: Set<String> = [],
     hiding hiddenNames: [String: String] = [:]
   ) throws(InstallerError) {
     if let seconds = activation.options.confirmationSeconds {
       try ConfirmationUnit.arm(for: PendingConfirmation(releaseID: new.id, seconds: seconds), in: context)
     }
     try transaction.begin(
-      from: old, to: new, stagesRelease: stagesRelease, settingAside: foreignFiles, hiding: hiddenNames,
-      previousID: previousID)
+      from: old, to: new, stagesRelease: stagesRelease, isAlreadyStaged: isAlreadyStaged,
+      settingAside: foreignFiles, hiding: hiddenNames, previousID: previousID)
   }
 
   /// Stops the units that the new release lacks, and makes its files the active ones.

@@ -37,16 +37,18 @@ struct ReleaseTransaction {
   ///   - old: The active release, if any.
   ///   - new: The release to switch to, which need not be written yet.
   ///   - stagesRelease: Whether the new release is deleted if the transaction is undone.
+  ///   - isAlreadyStaged: Whether an earlier `stage` has written the new release.
   ///   - foreignFiles: The host's files and local edits to rename to `PATH.before-imagegen`.
   ///   - hiddenNames: The dot-file names, by path, for files of packages or the old release that are in the way.
   ///   - previousID: The release that the pointer `previous` names afterwards.
   mutating func begin(
-    from old: InstalledRelease?, to new: InstalledRelease, stagesRelease: Bool,
+    from old: InstalledRelease?, to new: InstalledRelease, stagesRelease: Bool, isAlreadyStaged: Bool,
     settingAside foreignFiles: Set<String>, hiding hiddenNames: [String: String], previousID: String?
   ) throws(InstallerError) {
     // Every transaction ends without these, so any that exist are stray.
     try removeTemporaryPointers()
     try planRenames(settingAside: foreignFiles, hiding: hiddenNames)
+    try removeStaleBackups(named: hiddenNames.values.sorted())
     var setAsideFiles = try SetAsideFiles(tree)
     try setAsideFiles.recordRenames(renames, from: old, to: new)
     let walk = FolderWalk(tree)
@@ -56,8 +58,9 @@ struct ReleaseTransaction {
     try removeStagedPointer()
     try createTemporaryPointers(oldID: old?.id, newID: new.id, previousID: previousID)
     if let floor = try findNewSequenceFloor(for: new.manifest.sequence) {
-      // Staging a release syncs the whole file system, including this file.
-      try writeTemporarySequenceFloor(floor, isDurable: !stagesRelease)
+      // Writing a release syncs the whole file system, including this file.
+      let writesRelease = stagesRelease && !isAlreadyStaged
+      try writeTemporarySequenceFloor(floor, isDurable: !writesRelease)
     }
   }
 
@@ -82,6 +85,14 @@ struct ReleaseTransaction {
       } else {
         renames.append((path, try Self.findSetAsidePath(for: path, in: tree)))
       }
+    }
+  }
+
+  /// Removes the files that an earlier run left under these names, which a recovery would take for this run's backups.
+  private func removeStaleBackups(named backupPaths: [String]) throws(InstallerError) {
+    for path in backupPaths where try tree.find(path)?.kind == .file {
+      try tree.remove(path)
+      try tree.sync(NodePaths.parent(of: path))
     }
   }
 
