@@ -202,6 +202,7 @@ class Inverses(Album):
         said = self.stack.follow(said, "--discard-secret")
         self.assertSays(said, "ends the login of operator: SHA256:", "ends the firewall rule: tcp dport { 8000 } drop",
                         "gets back its own /etc/motto.conf", "keeps the data in /var/lib/album")
+        self.assertNotRegex(said, "ends the firewall rule: (?!.* dport )")
         # The accounts stay, and their tools keep a copy of the former files.
         self.assertEqual(*(re.sub(r"(?m)^etc/\w+- .*\n", "", text) for text in (self.on(EVERYTHING), self.before)))
         self.assertEqual(self.on("systemctl is-active album learner motto; cat /run/motto.seen; nft list tables").split(),

@@ -18,13 +18,13 @@ struct AbandonedData {
 
   /// Logs a warning for each directory that the target of a rollback leaves without a service.
   func warn(ifAbandonedBy release: InstalledRelease) {
-    warn(ifAbandonedBy: release.manifest) { release.readFile(at: $0, in: tree) }
+    warn(ifAbandonedBy: release.manifest) { release.readFileIfPossible(at: $0, in: tree) }
   }
 
   /// Logs a warning for each directory with data that the next release, whose files `readFile` reads, no longer uses.
   private func warn(ifAbandonedBy manifest: BundleManifest, readFile: (String) -> [UInt8]?) {
     guard let old else { return }
-    let oldPaths = DataDirectory.dataPaths(of: old.manifest) { old.readFile(at: $0, in: tree) }
+    let oldPaths = DataDirectory.dataPaths(of: old.manifest) { old.readFileIfPossible(at: $0, in: tree) }
     guard !oldPaths.isEmpty else { return }
     let newPaths = DataDirectory.paths(of: manifest, text: readFile)
     for path in oldPaths where !newPaths.contains(path) {

@@ -48,7 +48,7 @@ struct RestoreRecord {
 
   /// Returns the data that an installed release uses and whose restore has not finished.
   func unfinishedRestores(for release: InstalledRelease) -> [RestorableData] {
-    unfinishedRestores(for: release.manifest) { release.readFile(at: $0, in: tree) }
+    unfinishedRestores(for: release.manifest) { release.readFileIfPossible(at: $0, in: tree) }
   }
 
   /// Returns the data of a release that is absent from the node or only partly restored.

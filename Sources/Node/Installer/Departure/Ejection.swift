@@ -19,10 +19,10 @@ struct Ejection {
   /// The units of the first boot, which run the installer.
   private var firstBootUnits: [String] { manifest.units.filter { $0.role == .step }.map { $0.name } }
 
-  /// The changes that the ejection would make.
-  var plan: DeparturePlan {
+  /// Returns the changes that the ejection would make.
+  func makePlan() throws(InstallerError) -> DeparturePlan {
     var plan = DeparturePlan()
-    plan.restarts = findUnitsToRestart()
+    plan.restarts = try findUnitsToRestart()
     plan.endsUpgradeHolds = HostChanges.upgradeHolds.contains(where: release.paths.contains)
     return plan
   }
@@ -66,7 +66,7 @@ struct Ejection {
     for path in release.linkedFiles where !droppedPaths.contains(path) {
       var unitText: [UInt8]?
       if path.hasPrefix(NodePaths.unitDirectory) {
-        unitText = try tree.read(NodePaths.stored(path, in: release.id), limit: Int.max)
+        unitText = try release.readFile(at: path, in: tree)
       }
       try files.replaceLink(at: path, content: unitText.map(makeStandaloneUnit))
     }
@@ -112,10 +112,10 @@ struct Ejection {
   // MARK: Units
 
   /// Returns the daemons that may use paths inside the release, and the units that restart with them, unless inactive.
-  private func findUnitsToRestart() -> [String] {
+  private func findUnitsToRestart() throws(InstallerError) -> [String] {
     let table = UnitTable(manifest.units)
     let daemons = release.units.filter { $0.role == .daemon }
-    let affectedDaemons = findUnitsUsingReleasePaths(in: table).filter { name in
+    let affectedDaemons = try findUnitsUsingReleasePaths(in: table).filter { name in
       daemons.contains { $0.definition.name == name }
     }
     let restarts = table.effect(on: affectedDaemons).restarts
@@ -128,7 +128,7 @@ struct Ejection {
   /// Returns the units that read a bundled directory, name a path in the release, or run a program with sibling files.
   ///
   /// Such a program has resolved its link, and looks for those files in the release's directory.
-  private func findUnitsUsingReleasePaths(in table: UnitTable) -> [String] {
+  private func findUnitsUsingReleasePaths(in table: UnitTable) throws(InstallerError) -> [String] {
     let allUnits = manifest.units.map { $0.name }
     let files = manifest.files.filter { $0.fileClass != .environment }
     var units: [String] = []
@@ -138,18 +138,18 @@ struct Ejection {
       if hasOtherFiles { units += manifest.namesReaders ? table.readers(of: program.path) : allUnits }
     }
     units += manifest.trees.flatMap { table.readers(of: $0.path) }
-    units += allUnits.filter { name in
-      let text = release.readFile(at: NodePaths.unitDirectory + name, in: tree) ?? []
-      return ByteMatcher.contains(text, subsequence: Self.releasePathAssignment)
+    for name in allUnits {
+      let text = try release.readFile(at: NodePaths.unitDirectory + name, in: tree) ?? []
+      if ByteMatcher.contains(text, subsequence: Self.releasePathAssignment) { units.append(name) }
     }
     return units
   }
 
   /// Restarts the units that may use paths inside the release. Returns the error if that fails.
   private func restartUnits() -> InstallerError? {
-    // Units that an interrupted run has stopped are still in this record.
-    context.unsettledUnits.add(restarts: findUnitsToRestart())
     do throws(InstallerError) {
+      // Units that an interrupted run has stopped are still in this record.
+      context.unsettledUnits.add(restarts: try findUnitsToRestart())
       try activation.switchUnits(from: release, to: release)
       return nil
     } catch {

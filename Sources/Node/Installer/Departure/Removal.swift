@@ -30,7 +30,7 @@ struct Removal {
     plan.returning = try findReturningFiles()
     plan.edits = try findEditedFiles().map { "/" + $0 }
     plan.logins = try describeLostLogins()
-    plan.firewall = readFirewallRules()
+    plan.firewall = try readFirewallRules()
     plan.data = try findRemainingData()
     plan.secrets = try findRemainingSecrets()
     plan.packages = manifest.host.packages
@@ -84,7 +84,7 @@ struct Removal {
     for login in manifest.host.logins where try !AuthorizedKeys.hasUnrestrictedKey(for: login, in: tree) {
       logins.append("\(login.user): \(login.label)")
     }
-    let sudoers = release.readFile(at: HostChanges.sudoSettings, in: tree) ?? []
+    let sudoers = try release.readFile(at: HostChanges.sudoSettings, in: tree) ?? []
     for line in sudoers.split(separator: ASCII.newline) where line.first != UInt8(ascii: "#") {
       logins.append(String(decoding: line.prefix { $0 != ASCII.space }, as: UTF8.self) + ": sudo")
     }
@@ -94,13 +94,14 @@ struct Removal {
     return logins
   }
 
-  /// Returns the distinct `accept` and `drop` rules of the release's firewall.
-  private func readFirewallRules() -> [String] {
-    let text = release.readFile(at: BundleManifest.Unit.firewallRules, in: tree) ?? []
+  /// Returns the distinct rules of the release's firewall that open or close a port.
+  private func readFirewallRules() throws(InstallerError) -> [String] {
+    let text = try release.readFile(at: BundleManifest.Unit.firewallRules, in: tree) ?? []
     var rules: [String] = []
     for line in text.split(separator: ASCII.newline) where line.first != UInt8(ascii: "#") {
       let rule = String(decoding: ByteMatcher.trimmingWhitespace(from: line), as: UTF8.self)
-      if rule.hasSuffix(" accept") || rule.hasSuffix(" drop"), !rules.contains(rule) { rules.append(rule) }
+      let namesPort = ByteMatcher.contains(Array(line), subsequence: Array(" dport ".utf8))
+      if namesPort, !rules.contains(rule) { rules.append(rule) }
     }
     return rules
   }

@@ -17,7 +17,7 @@ struct DroppedPorts {
     guard let old, new.manifest.sequence >= old.manifest.sequence,
       [old, new].allSatisfy({ release in release.units.contains { $0.role == .firewall } })
     else { return nil }
-    let rules = old.readFile(at: BundleManifest.Unit.firewallRules, in: tree)
+    let rules = old.readFileIfPossible(at: BundleManifest.Unit.firewallRules, in: tree)
     // Rules that cannot be read may have closed any of the old release's ports.
     let closedPorts = rules.map { ClosedPorts.all(of: old.manifest, rules: $0) } ?? old.manifest.ports
     ports = closedPorts.filter { port in

@@ -44,7 +44,7 @@ struct DepartureJob {
     if let release = try loadDepartingRelease() {
       switch kind {
       case .remove: plan = try Removal(activation: activation, release: release).makePlan()
-      case .eject: plan = Ejection(activation: activation, release: release).plan
+      case .eject: plan = try Ejection(activation: activation, release: release).makePlan()
       }
     }
     if context.options.isJSON { return console.printResult(plan.json) }

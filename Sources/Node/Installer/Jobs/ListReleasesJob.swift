@@ -46,7 +46,7 @@ struct ListReleasesJob {
     for path in restoredPaths { restoredSecrets[path] = try release.readSecret(at: path, in: tree) }
     let change = active.change(
       to: release.manifest, newSecrets: restoredSecrets, editedPaths: editedPaths,
-      texts: { release.readFile(at: $0, in: tree) }, in: tree)
+      texts: { release.readFileIfPossible(at: $0, in: tree) }, in: tree)
     let effects = SwitchEffects(context: context, old: active)
     effects.add(change, leadingTo: release.manifest, to: &entry.plan)
     entry.plan.heldLines = try effects.findHeldLines(in: try readKeptLines(of: release))

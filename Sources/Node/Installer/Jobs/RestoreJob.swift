@@ -67,7 +67,7 @@ struct RestoreJob {
     let writers = release.units.filter { unit in
       guard unit.definition.isExisting, !spared.contains(unit.name) else { return false }
       let dropInPath = NodePaths.unitDirectory + BundleManifest.Unit.dropIn(of: unit.name)
-      let dropIn = release.readFile(at: dropInPath, in: tree) ?? []
+      let dropIn = release.readFileIfPossible(at: dropInPath, in: tree) ?? []
       return UnitText.writablePaths(in: dropIn).contains { path in data.contains { $0.name == path } }
     }
     guard context.isRunningSystem, !writers.isEmpty else { return }

@@ -23,7 +23,10 @@ struct UpgradeJob {
   /// Returns a release's source files for apt.
   private func readSources(of release: InstalledRelease) -> NodePackages.Sources {
     release.manifest.files.filter { $0.fileClass == .repository }.map { file in
-      (NodePaths.lastComponent(of: file.path), release.readFile(at: file.path, in: context.tree) ?? [])
+      (
+        NodePaths.lastComponent(of: file.path),
+        release.readFileIfPossible(at: file.path, in: context.tree) ?? []
+      )
     }
   }
 

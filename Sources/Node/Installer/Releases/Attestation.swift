@@ -126,7 +126,8 @@ struct Attestation {
   /// Returns a difference for each file that the installer has generated and that has changed or is unreadable.
   private func findGeneratedFileDifferences() -> [Difference] {
     var differences: [Difference] = []
-    for (path, bytes) in release.generatedFiles where release.readFile(at: path, in: tree) != bytes {
+    for (path, bytes) in release.generatedFiles where release.readFileIfPossible(at: path, in: tree) != bytes
+    {
       let storedPath = NodePaths.stored(path, in: release.id)
       differences.append(
         Difference(path: storedPath, reason: "content differs from what the installer wrote"))

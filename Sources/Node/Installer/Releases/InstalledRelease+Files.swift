@@ -19,8 +19,13 @@ extension InstalledRelease {
   /// The paths of its links and rendered files.
   var paths: Set<String> { Set(links.keys).union(manifest.host.madeFiles) }
 
+  /// Returns the content of one of its files, or `nil` if the release does not store it.
+  func readFile(at path: String, in tree: NodeTree) throws(InstallerError) -> [UInt8]? {
+    try tree.read(NodePaths.stored(path, in: id), limit: Int.max)
+  }
+
   /// Returns the content of one of its files or secrets, or `nil` if that cannot be read.
-  func readFile(at path: String, in tree: NodeTree) -> [UInt8]? {
+  func readFileIfPossible(at path: String, in tree: NodeTree) -> [UInt8]? {
     tree.readIfPossible(NodePaths.stored(path, in: id), limit: UnitText.limit)
   }
 
@@ -52,12 +57,12 @@ extension InstalledRelease {
 
   /// Returns the directories that systemd creates for the release.
   func dataDirectories(in tree: NodeTree) -> [DataDirectory] {
-    DataDirectory.all(of: manifest) { readFile(at: $0, in: tree) }
+    DataDirectory.all(of: manifest) { readFileIfPossible(at: $0, in: tree) }
   }
 
   /// Returns the sorted absolute paths of the directories that its services write to.
   func dataDirectoryPaths(in tree: NodeTree) -> [String] {
-    DataDirectory.paths(of: manifest) { readFile(at: $0, in: tree) }
+    DataDirectory.paths(of: manifest) { readFileIfPossible(at: $0, in: tree) }
   }
 }
 

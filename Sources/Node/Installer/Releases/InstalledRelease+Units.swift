@@ -36,7 +36,7 @@ extension InstalledRelease {
     units.filter { unit in
       names.contains(unit.name)
         && UnitText.leavesContainersRunning(
-          readFile(at: NodePaths.unitDirectory + unit.definition.name, in: tree) ?? [])
+          readFileIfPossible(at: NodePaths.unitDirectory + unit.definition.name, in: tree) ?? [])
     }.names
   }
 
@@ -45,10 +45,13 @@ extension InstalledRelease {
   /// `editedPaths` are the files that were changed on the node and that the switch replaces.
   func change(from old: InstalledRelease?, editedPaths: [String] = [], in tree: NodeTree) -> ReleaseChange {
     let secretPaths = old?.id == id ? [] : Set((old?.secrets ?? []) + secrets).sorted()
-    let changedSecrets = secretPaths.filter { old?.readFile(at: $0, in: tree) != readFile(at: $0, in: tree) }
+    let changedSecrets = secretPaths.filter {
+      old?.readFileIfPossible(at: $0, in: tree) != readFileIfPossible(at: $0, in: tree)
+    }
     return ReleaseChange(
       from: old?.manifest, to: manifest, secrets: changedSecrets, edited: editedPaths,
-      oldTexts: { old?.readFile(at: $0, in: tree) }, newTexts: { readFile(at: $0, in: tree) })
+      oldTexts: { old?.readFileIfPossible(at: $0, in: tree) },
+      newTexts: { readFileIfPossible(at: $0, in: tree) })
   }
 
   /// Returns the units that stop, restart and reload when a bundle and its secrets replace this release.
@@ -57,9 +60,9 @@ extension InstalledRelease {
     in tree: NodeTree
   ) -> ReleaseChange {
     let droppedSecrets = secrets.filter { path in !next.secrets.contains { $0.path == path } }
-    let changedSecrets = newSecrets.keys.filter { readFile(at: $0, in: tree) != newSecrets[$0] }
+    let changedSecrets = newSecrets.keys.filter { readFileIfPossible(at: $0, in: tree) != newSecrets[$0] }
     return ReleaseChange(
       from: manifest, to: next, secrets: changedSecrets + droppedSecrets, edited: editedPaths,
-      oldTexts: { readFile(at: $0, in: tree) }, newTexts: texts)
+      oldTexts: { readFileIfPossible(at: $0, in: tree) }, newTexts: texts)
   }
 }

@@ -61,7 +61,7 @@ struct RenderedFiles {
   /// Reads a secret from the release, or from the host if the release does not store it. Returns `nil` on failure.
   private func readSecret(at path: String) -> [UInt8]? {
     guard release.secrets.contains(path) else { return Self.readHostSecret(at: path, in: tree) }
-    return release.readFile(at: path, in: tree)
+    return release.readFileIfPossible(at: path, in: tree)
   }
 
   /// Parses the recipe of the file at a path, and throws if it is missing or invalid.
