@@ -450,10 +450,10 @@ class FirstBoot(NodeCase):
     def test_a_step_logs_no_value_from_a_service(self):
         service = self.serve((200, '{"status": "wrong password s3cret"}'))
         self.configure(ready={"http": f"https://127.0.0.1:{service.port}/", "json": {"status": "ok"}}, peers=(), patience=0)
-        status, log, _, _ = self.run_step("health", "chainfire")
+        status, _, _, lines = self.run_step("health", "chainfire")
         self.assertEqual(status, 1)
-        self.assertIn("200, but status is not ok", "\n".join(log))
-        self.assertNotIn("s3cret", "\n".join(log))
+        self.assertEqual(lines[0]["reason"], "GET /: 200, but status is not ok")
+        self.assertNotIn("s3cret", json.dumps(lines))
 
     def test_authorities_without_a_cluster_config(self):
         ready = self.serve((200, "ok"))
