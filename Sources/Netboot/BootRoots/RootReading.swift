@@ -9,11 +9,15 @@ public enum RootReading {
   /// Largest script or configuration that is read.
   private static let textLimit = 1 << 20
 
-  /// The whole path of a root, without a slash at its end: the servers' configuration names files by such paths.
+  /// Returns the absolute path of a root, as the servers' configuration and units name it.
+  ///
+  /// It has no `..`, which systemd rejects. Symbolic links are resolved only up to the last `..`, whose meaning they change.
   public static func absolute(_ path: String) throws(HostError) -> String {
-    var path = path
-    while path.utf8.count > 1, path.hasSuffix("/") { path.removeLast() }
-    return path.hasPrefix("/") ? path : try HostFile.target(of: "/proc/self/cwd") + "/" + path
+    let fullPath = path.hasPrefix("/") ? path : try HostFile.target(of: "/proc/self/cwd") + "/" + path
+    let components = fullPath.split(separator: "/")
+    let resolvedCount = components.lastIndex(of: "..").map { $0 + 1 } ?? 0
+    let base = HostFile.real("/" + components[..<resolvedCount].joined(separator: "/"))
+    return WorkingFolder(base).absolute(components[resolvedCount...].joined(separator: "/"))
   }
 
   /// Whether a folder is the root of a boot server.

@@ -79,6 +79,15 @@ class Names(OfficeCase):
             self.assertIn("pxee", self.refused(words, to="pxee"))
             self.assertFalse((self.office.path / "pxee").exists(), words)
 
+    def test_the_units_name_a_root_without_parent_components(self):
+        self.office.check_out(Fleet.of(1))
+        self.office.run("mkdir -p sites/first; ln -s sites/first link")
+        for spelling, directory in ("sites/../pxe", "pxe"), ("./link/..//other/", "sites/other"):
+            self.imagegen("publish --all", to=spelling)
+            self.assertEqual(self.office.run(f"systemd-analyze verify {directory}/state/systemd/imagegen-*"), "")
+            unit = self.office.path / directory / "state/systemd/imagegen-boot-http.service"
+            self.assertIn(f"BindReadOnlyPaths={self.office.path.resolve() / directory}\n", unit.read_text())
+
     def test_a_root_with_a_colon_in_its_name_stays_local_with_a_warning(self):
         self.office.script("bin/ssh", "touch connected; exit 255")
         self.office.check_out(Fleet.of(1))
