@@ -44,6 +44,10 @@ class Renderings(TemplateCase):
                 self.assertNotIn("line by line", self.last_line)
                 self.assertEqual(self.rules(text + "ExecStart=/bin/more\n" + END, f"web.service.{suffix}"), ["EX006"])
 
+    def test_a_byte_order_mark_hides_no_file(self):
+        for name in "web.service", "web.service.j2", "web.service.debian":
+            self.assertEqual(self.rules("\ufeff" + START + "Type=fork\n", name), ["SY013"], name)
+
     def test_a_finding_in_some_renderings_names_their_conditions(self):
         text = "[Service]\n{% if a %}\nExecStart=/bin/a\n{% endif %}\n{% if not b %}\nExecStart=/bin/b\n{% endif %}\n" + END
         self.assertEqual(self.said(text), [
