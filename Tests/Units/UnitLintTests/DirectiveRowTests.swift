@@ -113,6 +113,16 @@ import UnitGraphs
     #expect(silent.map { "[\($0.section.rawValue)] \($0.directive.name): \(told[$0.unit] ?? [])" } == [])
   }
 
+  @Test func `a path with a parent component is rejected where systemd rejects it`() throws {
+    let told = try complaints { _ in "/srv/a/../b" }
+    let found = findings { _ in "/srv/a/../b" }
+    let rejected = Self.rows.filter { told[$0.unit, default: []].contains { $0.contains("not normalized") } }
+    #expect(rejected.count > 100)
+    #expect(rejected.filter { found[$0.unit] == nil }.map(\.directive.name) == [])
+    let accepted = Self.rows.filter { told[$0.unit, default: []].isEmpty }
+    #expect(accepted.filter { found[$0.unit, default: []].contains("SY049") }.map(\.directive.name) == [])
+  }
+
   @Test func `what never is a value is told by both`() throws {
     let told = try complaints { _ in WrongValues.never }
     let found = findings { _ in WrongValues.never }

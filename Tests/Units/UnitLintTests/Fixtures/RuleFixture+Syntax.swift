@@ -157,6 +157,21 @@ extension RuleFixture {
     RuleFixture(
       "SY004",
       nearMisses: ["[Unit]\nStartLimitBurst=3\n[Service]\nExecStart=/bin/true"]),
+    // parent-in-path
+    RuleFixture(
+      "SY049",
+      nearMisses: [
+        "[Service]\nExecStart=/opt/a/../bin/b /srv/../c\nEnvironment=DATA=/srv/../c",
+        "[Service]\nExecStart=/bin/true\nReadWritePaths=/srv/./a /srv//b /srv/..c\nWorkingDirectory=/srv/.. d",
+        "# srv.mount\n[Mount]\nWhat=/data/../b\nWhere=/srv\nOptions=bind",
+      ],
+      fires: [
+        "[Service]\nExecStart=/bin/true\nWorkingDirectory=-%h/../b",
+        "[Service]\nExecStart=/bin/true\nBindPaths=/a \"-/b:/c d/..:rbind\"",
+        "[Service]\nExecStart=/bin/true\nStandardOutput=append:/var/log/../b",
+        "[Service]\nExecStart=/bin/true\nLoadCredential=key:/etc/a/../b",
+        "[Unit]\nConditionPathExists=|!/srv/a/..\n[Service]\nExecStart=/bin/true",
+      ]),
     // relative-path
     RuleFixture(
       "SY015",

@@ -57,11 +57,16 @@ enum NamedValues {
     }
   }
 
+  /// Returns whether a condition or an assertion tests a path.
+  static func isConditionOnPath(_ name: String) -> Bool {
+    let stem = name.hasPrefix("Condition") ? name.dropFirst(9) : name.dropFirst(6)
+    return stem.hasPrefix("Path") || conditionsOnPaths.contains(stem)
+  }
+
   /// Conditions on paths (systemd.unit(5), "CONDITIONS AND ASSERTS"); `|` and `!` may stand in front, in
   /// this order and without a blank.
   private static func condition(_ name: String, _ value: String) -> String? {
-    let stem = name.hasPrefix("Condition") ? name.dropFirst(9) : name.dropFirst(6)
-    guard stem.hasPrefix("Path") || conditionsOnPaths.contains(stem) else { return nil }
+    guard isConditionOnPath(name) else { return nil }
     var path = value[...]
     for mark in ["|", "!"] where path.hasPrefix(mark) { path = path.dropFirst() }
     return path.hasPrefix("/") ? nil : "an absolute path"
