@@ -148,7 +148,7 @@ public enum RolloutRules {
   /// A node that may need hands.
   public static let lost = Rule(
     "RO021", "node-lost",
-    finds: "A node that does not answer after it switched to a new release.",
+    finds: "A node that does not answer after it switched to a new release, or that cannot roll back.",
     why: """
       The node returns to the release before by itself, because nobody could confirm the new one. If it still does not \
       answer after that, it needs someone at its console.

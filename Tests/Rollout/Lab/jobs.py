@@ -35,6 +35,16 @@ class Jobs(LabCase):
         self.assertEqual([old != new for old, new in zip(app, self.processes("app"), strict=True)], [False, True, False])
         self.assertEqual(self.processes("store"), store)
 
+    def test_restart_of_a_service_that_cannot_start_is_a_failure_and_not_a_lost_node(self):
+        directory = "/run/systemd/system/app.service.d"
+        drop_in = "[Service]\nExecStartPre=/bin/false\nRestart=no"
+        self.lab.on("node02", f"mkdir {directory}; echo '{drop_in}' >{directory}/broken.conf; systemctl daemon-reload")
+        said = self.lab.run("imagegen restart app node02 --yes", 1)
+        self.assertRegex(said, r"(?s)error\[RO020\]: node02 failed: app.service.*`imagegen rollback shop")
+        self.lab.on("node02", f"rm -r {directory}; systemctl daemon-reload")
+        self.lab.follow(said, "restart")
+        self.lab.run("imagegen status")
+
     def test_status_of_one_node_counts_all_voters(self):
         said = self.lab.run("imagegen status node02")
         self.assertIn("3 of 3 voters ready", said)

@@ -42,7 +42,8 @@ struct SwitchRecovery: NodeOperation {
     }
 
     var state = answer.status?.release.map { "release \($0.version) is active" } ?? "no release is active"
-    guard answer.status?.isInterrupted != true, answer.status?.unconfirmed == nil else {
+    let hasRolledBack = answer.status?.isInterrupted != true && answer.status?.unconfirmed == nil
+    guard hasRolledBack || step.onlyRestartsUnits else {
       return node.finding(
         RolloutRules.lost, message: "could not roll back: \(diagnosis.reason); \(state)",
         help: node.system.failedRollbackHelp(suggestions: suggestions))
@@ -130,6 +131,9 @@ struct SwitchRecovery: NodeOperation {
     }
     if context.options.goal == .release, !step.isFirstRelease, context.firstUpdatedNode != node.name {
       help += "; or roll back the other nodes with `\(suggestions.command(.rollback, "--last", "--yes"))`"
+    }
+    if case .restart = step.action {
+      help += "; if the release is at fault, run `\(suggestions.command(.rollback))`"
     }
     return help + update.secretDelivery.recoveryHelp(suggestions: suggestions)
   }

@@ -163,6 +163,14 @@ struct DeploymentStep: PlannedChange, Sendable {
   /// The units that the node no longer has after the step.
   var stoppedUnits: [String] { effect?.stops ?? activation?.stops ?? [] }
 
+  /// Whether the step restarts units with the same release and secrets, so that a failure leaves nothing to roll back.
+  var onlyRestartsUnits: Bool {
+    switch action {
+    case .restart, .upgrade: true
+    case .install, .rollback, .secrets, .reboot, .tasks: false
+    }
+  }
+
   /// Whether `restartedUnits` is known to be complete. It is not while a release is unconfirmed or partly
   /// installed, because the node may end up with either release.
   var knowsRestarts: Bool {
