@@ -30,8 +30,8 @@ private let file = "/etc/web/site.conf"
 
   @Test(arguments: [
     (file, true), ("--config=\(file)", true), ("-c\(file)", true), ("cat '\(file)'; true", true),
-    ("/a:\(file):/b", true), ("file://\(file)", true), ("/etc/web", false), (file + ".old", false),
-    ("/srv" + file, false), ("https://example.org" + file, false), (file + "/", false),
+    ("/a:\(file):/b", true), ("file://\(file)", true), ("/etc/web", false), ("\(file).old", false),
+    ("/srv\(file)", false), ("https://example.org\(file)", false), ("\(file)/", false),
   ])
   func `another service reads a file only by its exact path`(text: String, reads: Bool) throws {
     let expected = (reads ? ["db.service"] : []) + ["web.service"]
