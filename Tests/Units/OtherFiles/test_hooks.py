@@ -1,6 +1,7 @@
 """The hooks, run by the real pre-commit, judge a repository as `lint .` does."""
 
 import os
+import re
 import shutil
 import subprocess
 import tempfile
@@ -44,6 +45,14 @@ class Hooks(LintCase):
             self.assertIn(expected, self.run_hook(*staged))
         self.assertNotIn("GR002", self.run_hook("web/web.service"))
         self.run_hook("queue/queue.service", hook="id: imagegen-lint, args: [--fail-on, warning]", status=1)
+
+    def test_the_manuals_hook_for_fleets_stops_a_mistake_in_a_profile(self):
+        hook = re.search(r"- \{(id: imagegen-lint, .*--all.*)\}", (REPOSITORY / "docs/lint/ci-and-editors.md").read_text())[1]
+        self.write({})
+        self.imagegen("init", "profiles/rack")
+        self.assertIn("Passed", self.run_hook("profiles/rack/fleet.yaml", hook=hook))
+        self.write({"profiles/rack/nodes/broken.yaml": "node: broken\nrolls: [web]\n"}, fresh=False)
+        self.assertIn("rolls", self.run_hook("profiles/rack/nodes/broken.yaml", hook=hook, status=1))
 
     def test_a_cycle_that_is_accepted_at_one_line_is_accepted_for_all_its_files(self):
         self.write({"api.service": after("queue.service"), "queue.service": after("api.service")})
