@@ -55,3 +55,12 @@ class Markers(ShopCase):
                 self.assertIn(f"{severity}[{code}]", output)
                 self.assertIn(advice, output)
                 self.write(path, FILES[path])
+
+    def test_the_advice_for_a_password_in_a_command_line_works(self):
+        self.user.edit("name: shop}", "name: shop}\nsecrets: {db: {kind: password}}")
+        path = "profiles/shop/" + SERVICE
+        self.write(path, FILES[path].replace("server}]", "server}, --password, hunter2]"))
+        self.assertRegex(self.user.run("imagegen check", 1), r"(?s)error\[FL042\].*pass \{secret: NAME\}")
+        corrected = FILES[path].replace("server}]", "server}, --password-file, {secret: db}]")
+        self.write(path, corrected + "credentials: {db: {secret: db}}\n")
+        self.assertNotIn("FL042", self.user.run("imagegen check"))

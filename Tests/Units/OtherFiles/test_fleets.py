@@ -18,6 +18,7 @@ defaults:
 """
 WEB = "profiles/shop/services/web.yaml"
 UNIT_WARNING = "unit: {Service: {KillMode: none}}\n"
+DISK_WARNING = "disk: {layout: lvm, device: /dev/sda, size: 40GiB, volumes: {root: rest}}\n"
 PROFILE_WARNING = "ports: {admin: {tcp: 9000, from: [peers]}}\n"
 
 
@@ -227,11 +228,11 @@ class AcceptedFindings(FleetCase):
         self.assert_always_shown("GR003", "error")
 
     def test_a_warning_that_protects_a_disk_is_always_shown(self):
-        self.write(fleet() | node(1, "disk: {layout: lvm, device: /dev/sda, size: 40GiB, volumes: {root: rest}}\n"))
+        self.write(fleet() | node(1, DISK_WARNING))
         self.assert_always_shown("DK009", "warning")
 
     def test_a_warning_that_is_raised_to_an_error_does_not_prevent_a_baseline(self):
-        self.write(fleet() | node(1, "disk: {layout: lvm, device: /dev/sda, size: 40GiB, volumes: {root: rest}}\n"))
+        self.write(fleet() | node(1, DISK_WARNING))
         self.write(service("web", UNIT_WARNING), fresh=False)
         self.configure("severity: {DK009: error}")
         self.assertIn("error[DK009]", self.run_with_status(1, "lint", "--all", "--baseline", "known.json", "--write-baseline"))
