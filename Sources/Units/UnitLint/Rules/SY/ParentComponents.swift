@@ -17,7 +17,7 @@ enum ParentComponents {
     .values(of: [.path, .file, .input, .output, .condition, .paths, .bindPaths, .listen, .other]) {
       item, report in
       let setting = item.setting
-      guard setting.value.utf8.firstRange(of: "/..".utf8) != nil else { return }
+      guard hasConsecutiveDots(setting.value) else { return }
       for path in paths(in: setting) where hasParentComponent(path.text) {
         report.add(
           item.atValue(
@@ -53,6 +53,12 @@ enum ParentComponents {
       if pathListDirectives.contains(setting.name) { return words }
       return singlePathDirectives.contains(setting.name) ? wholeValue : []
     }
+  }
+
+  /// Returns whether the text contains `..`. This runs for most settings, so it avoids the slow generic search.
+  private static func hasConsecutiveDots(_ text: String) -> Bool {
+    let dot = UInt8(ascii: ".")
+    return zip(text.utf8, text.utf8.dropFirst()).contains { $0 == dot && $1 == dot }
   }
 
   /// Returns whether a text such as `-/srv/a:/srv/b` has an absolute path with `..`. SY015 reports relative paths.
