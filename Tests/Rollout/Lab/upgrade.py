@@ -20,9 +20,10 @@ def programs(commit, *products):
     for product in products:
         if not (sources / ".build/release" / product).exists():
             sources.mkdir(exist_ok=True)
-            # A version with scripts/compile builds three times as fast with it.
+            # Without optimisation, the tool compiles three times as fast. Later versions have scripts/compile for that.
+            options = "-debug-info-format none" + (" -Xswiftc -Onone" if product == "imagegen" else "")
             build = f"""git -C ../.. archive {commit} | tar -x; unset IMAGEGEN_BUILD
-                test -e scripts/compile || exec swift build --configuration release --product {product}
+                test -e scripts/compile || exec swift build --configuration release --product {product} {options}
                 scripts/compile; ln -sfn unoptimised/release .build/release"""
             subprocess.run(["sh", "-ec", build], cwd=sources, check=True)
     return sources / ".build/release"
