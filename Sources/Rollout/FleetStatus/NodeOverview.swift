@@ -148,7 +148,7 @@ struct NodeOverview {
       section.addField("interrupted", value: .bool(true), note: "interrupted")
       section.report.merge(
         node.finding(
-          RolloutRules.interrupted, message: "has an interrupted installation",
+          RolloutRules.interrupted, message: "has an interrupted installation or a failed restart",
           help: "run `\(suggestions.command(.deploy, "--yes"))`"))
     } else if let reason = status.unattested {
       section.addField("filesUnknown", value: .string(reason), note: "files not compared")

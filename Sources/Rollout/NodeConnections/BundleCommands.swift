@@ -89,6 +89,19 @@ extension NodeCommand {
     begin("imagegen-install \"$@\"\n" + noteSuccess, words, secrets: secrets)
   }
 
+  /// Begins a switch that keeps the active release, and starts the services that an earlier run has left stopped.
+  ///
+  /// The installer reports such a recovery with its own status, which is a success when no other release is wanted.
+  public static func beginRecovery() -> NodeCommand {
+    let script = """
+      imagegen-install "$@"
+      status=$?
+      [ $status = \(ExitCode.recoveredOld.rawValue) ] || (exit $status)
+
+      """
+    return begin(script + noteSuccess, ["recover"], secrets: [])
+  }
+
   /// Follows the last command of a switch.
   private static var noteSuccess: String {
     let successes: String = ([.done] + NodeShell.Outcome.switched).map { "\($0.rawValue)" }.joined(

@@ -38,12 +38,29 @@ class Jobs(LabCase):
     def test_restart_of_a_service_that_cannot_start_is_a_failure_and_not_a_lost_node(self):
         directory = "/run/systemd/system/app.service.d"
         drop_in = "[Service]\nExecStartPre=/bin/false\nRestart=no"
-        self.lab.on("node02", f"mkdir {directory}; echo '{drop_in}' >{directory}/broken.conf; systemctl daemon-reload")
-        said = self.lab.run("imagegen restart app node02 --yes", 1)
-        self.assertRegex(said, r"(?s)error\[RO020\]: node02 failed: app.service.*`imagegen rollback shop")
-        self.lab.on("node02", f"rm -r {directory}; systemctl daemon-reload")
-        self.lab.follow(said, "restart")
-        self.lab.run("imagegen status")
+        for offered in "restart", "deploy shop --yes":
+            self.lab.on("node02", f"mkdir {directory}; echo '{drop_in}' >{directory}/broken.conf; systemctl daemon-reload")
+            said = self.lab.run("imagegen restart app node02 --yes", 1)
+            self.assertRegex(said, r"(?s)error\[RO020\]: node02 failed: app.service.*`imagegen rollback shop")
+            status = self.lab.run("imagegen status", 1)
+            self.assertIn("node02 has an interrupted installation or a failed restart", status)
+            self.lab.on("node02", f"rm -r {directory}; systemctl daemon-reload")
+            self.lab.follow(said + status, offered)
+            self.lab.run("imagegen status")
+
+    def test_restart_that_fails_because_of_the_release_offers_a_rollback_that_works(self):
+        lab, before = self.lab, self.lab.versions()
+        starts_once = "sh}}\ncommand: [{program: main}, -c, 'mkdir /srv/app/started && exec sleep infinity']"
+        lab.edit("services/app.yaml", r"sleep\}\}\n.*", starts_once)
+        lab.next_version()
+        lab.deploy()
+        plan = lab.follow(lab.run("imagegen restart app node02 --yes", 1), "rollback")
+        lab.follow(plan, "--yes")
+        self.assertEqual(lab.versions(), before)
+        lab.run("imagegen status")
+        lab.run("git checkout -q profiles/shop/services")
+        lab.next_version()
+        lab.deploy()
 
     def test_status_of_one_node_counts_all_voters(self):
         said = self.lab.run("imagegen status node02")

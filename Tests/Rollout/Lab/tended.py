@@ -68,6 +68,18 @@ class Tended(LabCase):
         self.assertTrue(self.restarts(lambda: self.lab.run("imagegen upgrade tended --yes")))
         self.assertNotIn("RO104", self.lab.run("imagegen status"))
 
+    def test_1_upgrade_reports_a_service_that_cannot_start_again(self):
+        directory = "/run/systemd/system/plain.service.d"
+        drop_in = "[Service]\nExecStartPre=/bin/false\nRestart=no"
+        self.on(f"mkdir {directory}; cat >{directory}/broken.conf; systemctl daemon-reload", text=drop_in)
+        self.update_libc()
+        said = self.lab.run("imagegen upgrade tended --yes", 1)
+        self.assertRegex(said, r"error\[RO020\]: node01 failed: plain.service")
+        self.on(f"rm -r {directory}; systemctl daemon-reload")
+        self.lab.follow(said, "--yes")
+        self.on("systemctl is-active plain")
+        self.lab.run("imagegen status")
+
     def test_2_apt_waits_for_its_locks(self):
         self.release("nodes/node01.yaml", "services:", "packages: [tree]\nservices:")
         for verb, lock in ("deploy", "cache/apt/archives"), ("upgrade", "cache/apt/archives"), ("upgrade", "lib/apt/lists"):

@@ -68,7 +68,7 @@ struct BundleUpdater: NodeUpdater {
         installer: ["secrets", "--from", NodeShell.secretsDirectory] + arguments,
         secrets: request.secretsArchive)
     case .secrets, .reboot, .tasks:
-      return .begin(installer: ["recover"])
+      return .beginRecovery()
     case .rollback:
       // If no service is ready, the current release is not worth returning to, so the rollback is final.
       let services = step.answer?.status?.services ?? []
@@ -116,7 +116,7 @@ struct BundleUpdater: NodeUpdater {
     let serviceUnits = units.filter { unit in
       step.answer?.status?.services.contains { $0.unit == unit } == true
     }
-    guard !serviceUnits.isEmpty else { return .begin(installer: ["recover"]) }
+    guard !serviceUnits.isEmpty else { return .beginRecovery() }
     return .begin(installer: ["restart"] + serviceUnits + runNameArguments)
   }
 }
