@@ -28,7 +28,12 @@ printf 'HOMEHOST <system>\nMAILADDR root\n' > etc/mdadm/mdadm.conf
 echo RESUME=none > etc/initramfs-tools/conf.d/resume
 chroot . systemctl --quiet enable systemd-networkd.service
 echo FSTYPE=ext4 > etc/initramfs-tools/conf.d/fsck
+# By default, the initrd gets AMD's microcode only if this host has an AMD processor. The setting is restored afterwards,
+# so that dpkg does not ask about a changed file.
+amd_settings=etc/default/amd64-microcode
+if [ -e $amd_settings ]; then sed -i.original '$a AMD64UCODE_INITRAMFS=early' $amd_settings; fi
 chroot . update-initramfs -c -k "$(ls lib/modules)"
+if [ -e $amd_settings ]; then mv $amd_settings.original $amd_settings; fi
 rm etc/initramfs-tools/conf.d/fsck
 # For disk images: only root can unpack capabilities.
 if [ -x usr/sbin/getcap ]; then chroot . getcap -r /opt /usr | sort > $state/capabilities; fi
