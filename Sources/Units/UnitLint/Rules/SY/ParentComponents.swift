@@ -39,19 +39,20 @@ enum ParentComponents {
 
   /// Returns the parts of a setting's value that systemd checks as paths, each with its range of bytes.
   private static func paths(in setting: UnitSetting) -> [(text: String, range: Range<Int>)] {
-    let wholeValue = [(text: setting.value, range: 0..<setting.value.utf8.count)]
-    let words = UnitWords.split(setting.value, .paths).words.map { (text: $0.text, range: $0.range) }
+    if setting.kind == .paths || setting.kind == .bindPaths || pathListDirectives.contains(setting.name) {
+      return UnitWords.split(setting.value, .paths).words.map { ($0.text, $0.range) }
+    }
+    return hasSinglePath(setting) ? [(setting.value, 0..<setting.value.utf8.count)] : []
+  }
+
+  /// Returns whether systemd checks a setting's whole value as one path.
+  private static func hasSinglePath(_ setting: UnitSetting) -> Bool {
     switch setting.kind {
     case .path, .file, .input, .output:
       // The source of a mount is passed to mount(8) as it is.
-      return setting.name == "What" && setting.section == .mount ? [] : wholeValue
-    case .condition:
-      return NamedValues.isConditionOnPath(setting.name) ? wholeValue : []
-    case .paths, .bindPaths:
-      return words
-    default:
-      if pathListDirectives.contains(setting.name) { return words }
-      return singlePathDirectives.contains(setting.name) ? wholeValue : []
+      setting.name != "What" || setting.section != .mount
+    case .condition: NamedValues.isConditionOnPath(setting.name)
+    default: singlePathDirectives.contains(setting.name)
     }
   }
 
