@@ -31,6 +31,27 @@ import YAMLSources
     #expect(!Reference.isReference(try entries(text)))
   }
 
+  @Test(
+    arguments: [
+      ("{state: data}", "state", "{data: {path: app}}"),
+      ("{secret: token}", "credentials", "{token: {secret: token}}"),
+      ("{parameter: level}", "parameters", "{level: {type: string, default: info}}"),
+      ("{posture: mode}", "posture", "{mode: strict}"),
+    ])
+  func `the help for an undeclared name says which key declares it`(
+    reference: String, key: String, declaration: String
+  ) throws {
+    func diagnostics(adding service: String) throws -> [Diagnostic] {
+      try WrittenFleet(
+        networks: "{lan: {cidr: 10.0.0.0/24}}", ports: "{}", text: "{value: \(reference)}",
+        nodes: ["web": ""],
+        fleet: "secrets: {token: {kind: hex32}}", service: service
+      ).diagnostics(for: "web")
+    }
+    #expect(try diagnostics(adding: "").map(\.help) == ["declare it under `\(key)` in the service"])
+    #expect(try diagnostics(adding: "\(key): \(declaration)").map(\.message) == [])
+  }
+
   @Test func formsAreFilled() {
     let words = Reference.Words(host: "node01", port: "80")
     #expect(Reference.fill("{host}:{port}", words) == "node01:80")

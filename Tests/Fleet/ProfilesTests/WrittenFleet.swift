@@ -16,8 +16,10 @@ struct WrittenFleet {
   ///   - text: what the service's file says, with references.
   ///   - nodes: each node's file without its name.
   ///   - fleet: more of fleet.yaml.
+  ///   - service: more of the service's file.
   init(
-    networks: String, ports: String, text: String, nodes: [String: String], fleet: String = ""
+    networks: String, ports: String, text: String, nodes: [String: String], fleet: String = "",
+    service: String = ""
   ) throws {
     let work = try HostFile.makeTemporaryDirectory(prefix: "imagegen-profiles")
     defer { try? HostFile.removeTree(work) }
@@ -34,6 +36,7 @@ struct WrittenFleet {
       command: [{program: server}]
       ports: \(ports)
       files: {config: {json: \(text)}}
+      \(service)
       """,
     ]
     for (name, text) in nodes { files["nodes/\(name).yaml"] = "node: \(name)\nservices: [app]\n\(text)" }
@@ -65,10 +68,13 @@ struct WrittenFleet {
     return try #require(checked.value).node
   }
 
-  /// What is said of a node.
-  func messages(_ name: String) -> [String] {
-    (report.diagnostics + (nodesByName[name]?.report.diagnostics ?? [])).map(\.message)
+  /// Returns the findings about the fleet and one of its nodes.
+  func diagnostics(for name: String) -> [Diagnostic] {
+    report.diagnostics + (nodesByName[name]?.report.diagnostics ?? [])
   }
+
+  /// What is said of a node.
+  func messages(_ name: String) -> [String] { diagnostics(for: name).map(\.message) }
 
   /// A text in the service's file on a node.
   func text(_ key: String, on name: String) throws -> String {

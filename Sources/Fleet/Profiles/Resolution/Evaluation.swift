@@ -175,12 +175,15 @@ struct Evaluation {
     case "node": return text(fact(word))
     case "parameter": return parameter(leading, word)
     case "posture":
-      guard let fact = posture[word] else { return unknown(leading, "posture", word, Array(posture.keys)) }
+      guard let fact = posture[word] else {
+        return unknown(leading, "posture", word, Array(posture.keys), declaredUnder: "posture")
+      }
       return text(fact.value)
     case "program":
       let program = service.programs.first { $0.name.value.description == word }
       guard let program else {
-        return unknown(leading, "program", word, service.programs.map(\.name.value.description))
+        let names = service.programs.map(\.name.value.description)
+        return unknown(leading, "program", word, names, declaredUnder: "program")
       }
       return text(isNixOS ? program.pathOnNixOS : program.path.value.description)
     case "file":
@@ -192,13 +195,14 @@ struct Evaluation {
         let path = file?.path ?? service.directories.first(where: { $0.name.value.description == word })?.path
       else {
         let names: [Sourced<Name>] = service.files.map(\.name) + service.directories.map(\.name)
-        return unknown(leading, "file", word, names.map(\.value.description))
+        return unknown(leading, "file", word, names.map(\.value.description), declaredUnder: "files")
       }
       return text(path.value.description)
     case "state":
       let state = service.state.first { $0.name.value.description == word }
       guard let state else {
-        return unknown(leading, "state directory", word, service.state.map(\.name.value.description))
+        let names = service.state.map(\.name.value.description)
+        return unknown(leading, "state directory", word, names, declaredUnder: "state")
       }
       namedStates.append(node.span)
       return text(path(state.seenPath, in: node))
@@ -247,7 +251,8 @@ struct Evaluation {
           at: leading.value.span,
           help: isDeclared
             ? "add a default, or set it under parameters in the fleet, a role or the node"
-            : Self.suggestion(for: word, among: declared.keys.map(\.description))))
+            : Self.suggestion(for: word, among: declared.keys.map(\.description), declaredUnder: "parameters")
+        ))
       return nil
     }
     switch declaredParameters[name]?.type {
@@ -278,7 +283,8 @@ struct Evaluation {
       return nil
     }
     guard let path else {
-      return unknown(leading, leading.key, word, credentialPaths.keys.map(\.description))
+      let names = credentialPaths.keys.map(\.description)
+      return unknown(leading, leading.key, word, names, declaredUnder: "credentials")
     }
     return .text(Sourced(path, leading.value.origin))
   }
@@ -296,7 +302,10 @@ struct Evaluation {
       }
       return .text(Sourced(address.value.description, origin))
     }
-    guard let port else { return unknown(leading, "port", word, service.ports.map(\.name.value.description)) }
+    guard let port else {
+      let names = service.ports.map(\.name.value.description)
+      return unknown(leading, "port", word, names, declaredUnder: "ports")
+    }
     namedPorts.insert(port.name.value)
     if leading.key == "listen" { listenPorts.insert(port.name.value) }
     if leading.key == "port" { return .integer(Sourced(Int(port.number.value.value), origin)) }
@@ -363,7 +372,8 @@ struct Evaluation {
     if port == nil, network == nil {
       let known = service.ports.map(\.name.value.description) + context.fleet.networks.keys.map(\.description)
       return unknown(
-        YAMLEntry(key: "address", keySpan: place.span, value: place), "port or network", word, known)
+        YAMLEntry(key: "address", keySpan: place.span, value: place), "port or network", word, known,
+        declaredUnder: "ports")
     }
     var words = names(of: entry)
     words.port = port?.number.value.description
@@ -385,21 +395,26 @@ struct Evaluation {
     return nil
   }
 
-  mutating func unknown(_ leading: YAMLEntry, _ kind: String, _ word: String, _ known: [String])
-    -> ConfigurationValue?
-  {
+  mutating func unknown(
+    _ leading: YAMLEntry, _ kind: String, _ word: String, _ known: [String], declaredUnder key: String
+  ) -> ConfigurationValue? {
     report.add(
       Diagnostic(
         ProfileRules.unknownReference, "\(service.name.value) has no \(kind) named \(word)",
         at: leading.value.span,
-        help: Self.suggestion(for: word, among: known)))
+        help: Self.suggestion(for: word, among: known, declaredUnder: key)))
     return nil
   }
 
-  static func suggestion(for word: String, among known: [String]) -> String {
+  /// Returns the help for a name that the service lacks. `key` is where a service declares such names.
+  static func suggestion(for word: String, among known: [String], declaredUnder key: String) -> String {
+    known.isEmpty ? "declare it under `\(key)` in the service" : suggestion(for: word, among: known)
+  }
+
+  private static func suggestion(for word: String, among known: [String]) -> String {
     let known = known.sorted()
     if let nearest = Suggestion.nearest(to: word, in: known) { return "did you mean \(nearest)?" }
-    return known.isEmpty ? "declare it in the service" : "known: " + known.joined(separator: ", ")
+    return "known: " + known.joined(separator: ", ")
   }
 
   mutating func unreachable(

@@ -83,7 +83,8 @@ extension Evaluation {
         Diagnostic(
           ProfileRules.unknownReference, "\(service) has no port named \(port.value)", at: portNode.span,
           help: Self.suggestion(
-            for: port.value.description, among: (context.ports[service] ?? [:]).keys.map(\.description))))
+            for: port.value.description, among: (context.ports[service] ?? [:]).keys.map(\.description),
+            declaredUnder: "ports")))
       return nil
     }
     if self.service.references[service] == nil { self.service.references[service] = [] }

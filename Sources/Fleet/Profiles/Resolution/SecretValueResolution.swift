@@ -162,7 +162,8 @@ extension Evaluation {
           at: word.span,
           help: context.fleet.secrets[name] != nil
             ? "add `\(name): {secret: \(name)}` to the service's credentials"
-            : Evaluation.suggestion(for: "\(name)", among: credentialPaths.keys.map(\.description))
+            : Evaluation.suggestion(
+              for: "\(name)", among: credentialPaths.keys.map(\.description), declaredUnder: "credentials")
         ))
       return nil
     }

@@ -61,7 +61,7 @@ extension ServiceResolution {
       Diagnostic(
         ProfileRules.unknownReference, "\(evaluation.service.name.value) has no port named \(word.value)",
         at: word.span ?? node.span,
-        help: Evaluation.suggestion(for: word.value, among: known)))
+        help: Evaluation.suggestion(for: word.value, among: known, declaredUnder: "ports")))
     return nil
   }
 

@@ -158,7 +158,7 @@ extension ServiceResolution {
         ProfileRules.unknownReference, "\(evaluation.service.name.value) has no port named \(name)",
         at: node.span,
         help: Evaluation.suggestion(
-          for: name, among: evaluation.service.ports.map(\.name.value.description))))
+          for: name, among: evaluation.service.ports.map(\.name.value.description), declaredUnder: "ports")))
     return nil
   }
 
