@@ -172,7 +172,7 @@ let package = Package(
       plugins: ["Resources"]),
 
     // Fleet: what a fleet is: profiles, rules, secrets
-    module("Fleet/YAMLSources", ["CLibYAML", "Diagnostics"]),
+    module("Fleet/YAMLSources", ["CLibYAML", "Diagnostics", "Encodings"]),
     .systemLibrary(
       name: "CLibYAML", path: "Sources/Fleet/CLibYAML",
       providers: [.apt(["libyaml-dev"])]),
@@ -204,7 +204,7 @@ let package = Package(
     // Units: systemd units: syntax, graph, rules, boots
     module("Units/UnitGraphs", ["Diagnostics", "Encodings", "SystemdUnits"]),
     module("Units/UnitLint", ["Diagnostics", "Encodings", "Hardening", "SystemdUnits", "UnitGraphs"]),
-    module("Units/CompanionLint", ["Diagnostics", "SystemdUnits", "UnitGraphs", "UnitLint"]),
+    module("Units/CompanionLint", ["Diagnostics", "Encodings", "SystemdUnits", "UnitGraphs", "UnitLint"]),
     module("Units/Hardening", ["Diagnostics", "FleetModel", "SystemdUnits"]),
     module("Units/BootSimulation", ["Encodings", "SystemdUnits", "UnitGraphs"]),
     module(

@@ -1,3 +1,5 @@
+import Encodings
+
 /// Splits a file into elements, line for line as `config_parse` of systemd does.
 struct UnitSourceReader {
   /// The longest line, continued or not, that systemd reads.
@@ -28,7 +30,7 @@ struct UnitSourceReader {
   }
 
   mutating func read() {
-    if bytes.starts(with: [0xef, 0xbb, 0xbf]) { position = 3 }
+    position = bytes.byteOrderMarkLength
     var isFirst = true
     while position < bytes.count {
       // The byte order mark belongs to the first line, which is read without it.

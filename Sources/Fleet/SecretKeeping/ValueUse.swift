@@ -1,4 +1,5 @@
 internal import Diagnostics
+internal import Encodings
 internal import FleetModel
 internal import SecretStore
 
@@ -14,7 +15,7 @@ extension FleetSecrets {
       secret.kind.isGiven ? 0 : value.reversed().prefix(while: \.isLineEnd).count)
     let count: Int = text.split(whereSeparator: \.isLineEnd).count
     let flaw: String
-    if value.starts(with: [0xef, 0xbb, 0xbf]) {
+    if value.hasByteOrderMark {
       flaw = "begins with a byte order mark"
     } else if count > 1, isNew, !text.starts(with: "-----BEGIN ".utf8) {
       flaw = "has \(count) lines"

@@ -1,3 +1,4 @@
+import Encodings
 public import FleetModel
 public import Host
 
@@ -173,8 +174,8 @@ public enum HostKeyPins {
   private static func lines(in secrets: SecretFolder) throws(HostError) -> [Line] {
     let path = "\(secrets.path)/\(name)"
     guard let bytes = try secrets.directory.read(name)?.bytes else { return [] }
-    let lines = String(decoding: bytes, as: UTF8.self).trimmingPrefix("\u{feff}").split(
-      whereSeparator: \.isNewline)
+    let lines = String(decoding: bytes.removingByteOrderMark(), as: UTF8.self)
+      .split(whereSeparator: \.isNewline)
     guard !lines.contains(where: { $0.hasPrefix("<<<<<<<") }) else {
       throw HostError(
         operation: "pin host keys between git's conflict markers in", path: path, errno: invalid)

@@ -5,7 +5,7 @@ public import Host
 public enum KeyText {
   /// A text without a byte order mark, in ASCII; what is no such text is returned as it is.
   public static func plain(_ bytes: [UInt8]) -> [UInt8] {
-    if bytes.starts(with: [0xef, 0xbb, 0xbf]) { return Array(bytes.dropFirst(3)) }
+    if bytes.hasByteOrderMark { return bytes.removingByteOrderMark() }
     guard bytes.count > 1, bytes.count % 2 == 0 else { return bytes }
     // UTF-16, with its mark or as a text that begins with a character of ASCII.
     let isMarked = bytes.starts(with: [0xff, 0xfe]) || bytes.starts(with: [0xfe, 0xff])

@@ -1,4 +1,5 @@
 import Diagnostics
+import Encodings
 
 /// What is checked before libyaml sees a byte: encoding, and characters that nobody sees.
 ///
@@ -27,11 +28,8 @@ struct TextScan {
     scan(bytes, source: source)
   }
 
-  /// The length of the UTF-8 byte order mark that Windows editors put before a text.
-  static func mark(of bytes: [UInt8]) -> Int { bytes.starts(with: [0xef, 0xbb, 0xbf]) ? 3 : 0 }
-
   private mutating func scan(_ bytes: [UInt8], source: SourceID) {
-    var offset = Self.mark(of: bytes)
+    var offset = bytes.byteOrderMarkLength
     var found = 0
     while offset < bytes.count, found < Self.reportLimit {
       let byte = bytes[offset]

@@ -1,4 +1,5 @@
 public import Diagnostics
+import Encodings
 
 /// Strict reading of one YAML document: the part of YAML that means the same to every reader.
 ///
@@ -18,7 +19,7 @@ public enum YAMLDocument {
     }
     let scan = TextScan(bytes, source: source)
     guard !scan.report.hasErrors else { return Checked(nil, scan.report) }
-    let mark = TextScan.mark(of: bytes)
+    let mark = bytes.byteOrderMarkLength
     let offsets = CharacterOffsets(bytes, isASCII: scan.isASCII, skipped: mark > 0 ? 1 : 0)
     var builder = YAMLTreeBuilder(
       text: YAMLSourceBytes(bytes: bytes, offsets: offsets, source: source), limits: limits)

@@ -59,7 +59,7 @@ struct BMCLogin: Sendable {
   private static func flaw(of password: [UInt8], for interface: PowerControl.Interface) -> String? {
     let limit: Int = interface == .ipmi ? 20 : 256
     if password.isEmpty || password.contains(where: { $0 < 32 }) { return "is not one line of text" }
-    if password.starts(with: [0xef, 0xbb, 0xbf]) { return "begins with a byte order mark" }
+    if password.hasByteOrderMark { return "begins with a byte order mark" }
     return password.count > limit ? "has more than \(limit) bytes, which is the limit for \(interface)" : nil
   }
 

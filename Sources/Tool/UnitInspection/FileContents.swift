@@ -1,4 +1,5 @@
 internal import Diagnostics
+internal import Encodings
 internal import SystemdUnits
 
 /// What is in a file whose name ends like a unit's. Outside of a root, other files have such names too: D-Bus and Avahi
@@ -13,7 +14,7 @@ enum FileContents: Equatable {
   private static let maximumPath = 4_096
 
   init(_ contents: [UInt8]) {
-    let bytes = Self.removingByteOrderMark(from: contents)
+    let bytes = contents.removingByteOrderMark()
     // As most units start.
     if bytes.starts(with: "[Unit]".utf8) {
       self = .unit
@@ -28,12 +29,6 @@ enum FileContents: Equatable {
     let hasOtherHeader = lines.first.map { $0.starts(with: "[D-BUS Service]".utf8) } ?? false
     let isForeign = hasOtherHeader || !lines.isEmpty && !lines.contains(where: Self.isOnlyInUnits)
     self = isForeign || Self.hasForeignKeys(bytes) ? .foreign : .unit
-  }
-
-  /// Returns the text without the byte order mark that some editors write and systemd skips.
-  private static func removingByteOrderMark(from bytes: [UInt8]) -> [UInt8] {
-    let mark = "\u{feff}".utf8
-    return bytes.starts(with: mark) ? Array(bytes.dropFirst(mark.count)) : bytes
   }
 
   /// Whether a text only shares a section's name with units, as the [Mount] files of GVfs do: it lacks what such a unit
@@ -127,7 +122,7 @@ enum FileContents: Equatable {
 
   /// Whether a file is a text with such a header at the start of a line. All files of a project are asked.
   static func hasHeader(_ contents: [UInt8]) -> Bool {
-    let bytes = removingByteOrderMark(from: contents)
+    let bytes = contents.removingByteOrderMark()
     guard !bytes.prefix(1024).contains(0) else { return false }
     var rest: ArraySlice<UInt8> = bytes[...]
     while let start = rest.firstIndex(of: UInt8(ascii: "[")) {
@@ -152,7 +147,7 @@ enum FileContents: Equatable {
   /// The sections of a text that units may have.
   static func sections(of bytes: [UInt8]) -> Set<UnitSection> {
     Set(
-      removingByteOrderMark(from: bytes).split(separator: 0x0a).compactMap { line in
+      bytes.removingByteOrderMark().split(separator: 0x0a).compactMap { line in
         let text = line.drop { $0 == 0x20 || $0 == 0x09 }
         guard text.first == UInt8(ascii: "["), let end = text.firstIndex(of: UInt8(ascii: "]")) else {
           return nil

@@ -1,3 +1,4 @@
+internal import Encodings
 internal import FleetModel
 
 /// What the first bytes of a payload say of whether a kernel can run it (execve(2)).
@@ -101,9 +102,7 @@ enum PayloadContent {
   }
 
   private static func flaw(inText start: [UInt8]) -> Flaw? {
-    let mark: [UInt8] = [0xef, 0xbb, 0xbf]
-    let hasMark = start.starts(with: mark)
-    let visible = start.dropFirst(hasMark ? 3 : 0).drop { [0x09, 0x0a, 0x0d, 0x20].contains($0) }
+    let visible = start.removingByteOrderMark().drop { [0x09, 0x0a, 0x0d, 0x20].contains($0) }
     let tag = String(decoding: visible.prefix(15), as: UTF8.self).lowercased()
     if tag.hasPrefix("<!doctype html") || tag.hasPrefix("<html") {
       return Flaw(
@@ -119,7 +118,7 @@ enum PayloadContent {
           help: "add a first line such as #!/bin/sh, or start it with its interpreter")
         : nil
     }
-    if hasMark {
+    if start.hasByteOrderMark {
       return Flaw(
         message: "starts with a byte order mark, so Linux does not find its `#!`",
         help: "save it as UTF-8 without one")

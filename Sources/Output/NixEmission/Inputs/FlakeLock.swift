@@ -48,8 +48,7 @@ public struct FlakeLock: Sendable {
     {
       throw JSONError("it has a merge conflict", at: marker.startIndex)
     }
-    let json = try JSONReader.parse(
-      bytes.starts(with: [0xEF, 0xBB, 0xBF]) ? Array("   ".utf8) + bytes[3...] : bytes)
+    let json = try JSONReader.parse(bytes.hasByteOrderMark ? Array("   ".utf8) + bytes[3...] : bytes)
     guard let root = json["root"]?.text, let members = json["nodes"]?.members, let top = json["nodes"]?[root],
       let version = json["version"]?.number
     else { throw JSONError("it lacks `nodes`, `root` or `version`", at: 0) }

@@ -48,7 +48,7 @@ struct QuickFixes {
       guard let code = finding.code,
         let element = elements.last(where: { $0.range.lowerBound <= finding.location.bytes.lowerBound })
       else { return nil }
-      let start = max(element.range.lowerBound, EditorText.mark(of: text.bytes))
+      let start = max(element.range.lowerBound, text.bytes.byteOrderMarkLength)
       let edit = Finding.Placed(
         location: around.location(start..<start), text: "# imagegen: ignore[\(code)]" + text.lineBreak)
       guard offered.insert(edit).inserted else { return nil }

@@ -29,7 +29,7 @@ struct EditorText {
   init(_ bytes: [UInt8], _ encoding: PositionEncoding, isFromDisk: Bool = false) {
     self.bytes = bytes
     self.encoding = encoding
-    lineStarts = [isFromDisk ? Self.mark(of: bytes) : 0]
+    lineStarts = [isFromDisk ? bytes.byteOrderMarkLength : 0]
     var count = 0
     for (offset, byte) in bytes.enumerated() {
       count += encoding.units(of: byte)
@@ -38,9 +38,6 @@ struct EditorText {
       if byte == 10 || byte == 13 && (next == bytes.count || bytes[next] != 10) { lineStarts.append(next) }
     }
   }
-
-  /// The length of the byte order mark.
-  static func mark(of bytes: [UInt8]) -> Int { bytes.starts(with: [0xef, 0xbb, 0xbf]) ? 3 : 0 }
 
   /// The line break of its first line.
   var lineBreak: String {

@@ -1,3 +1,5 @@
+import Encodings
+
 /// A row of a table.
 struct Row {
   struct Cell {
@@ -54,7 +56,7 @@ struct RowScanner: Sequence, IteratorProtocol {
       number += 1
       var row: Row = Row(number: number)
       // Files that were joined have a byte order mark before each header.
-      if text[offset...].starts(with: "\u{feff}".utf8) { offset += 3 }
+      offset += text[offset...].byteOrderMarkLength
       repeat {
         let (bytes, isWhole): ([UInt8], Bool) = cell()
         if !isWhole { row.brokenColumn = row.brokenColumn ?? row.width }

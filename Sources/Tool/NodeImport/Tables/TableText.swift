@@ -1,3 +1,5 @@
+import Encodings
+
 /// The encodings in which spreadsheets save a table.
 enum TableText {
   /// Why some bytes are not the text of a table.
@@ -39,7 +41,7 @@ enum TableText {
     let zeros: [Int] = bytes.indices.prefix(4096).filter { bytes[$0] == 0 }
     guard zeros.count > 1 else {
       // A damaged character is refused at its cell, if that is read.
-      if bytes.starts(with: "\u{feff}".utf8) { return String(decoding: bytes, as: UTF8.self) }
+      if bytes.hasByteOrderMark { return String(decoding: bytes, as: UTF8.self) }
       return String(validating: bytes, as: UTF8.self)
         ?? String(
           decoding: bytes.map { (0x80...0x9f).contains($0) ? windows[Int($0) - 0x80] : UInt16($0) },

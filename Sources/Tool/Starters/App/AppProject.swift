@@ -55,7 +55,7 @@ struct AppProject {
   /// A file with Unix line ends, however an editor or PowerShell has saved it.
   func text(_ path: String) throws(CommandFailure) -> String {
     let bytes: [UInt8] = try bytes(path, limit: 16 << 20)
-    var text: String = String(decoding: bytes.trimmingPrefix([0xEF, 0xBB, 0xBF]), as: UTF8.self)
+    var text: String = String(decoding: bytes.removingByteOrderMark(), as: UTF8.self)
     if bytes.starts(with: [0xFF, 0xFE]) || bytes.starts(with: [0xFE, 0xFF]) {
       let units: [UInt16] = stride(from: 2, to: bytes.count - 1, by: 2).map { (index: Int) -> UInt16 in
         let unit: UInt16 = UInt16(bytes[index]) << 8 | UInt16(bytes[index + 1])

@@ -1,10 +1,11 @@
 internal import Diagnostics
+internal import Encodings
 internal import SystemdUnits
 internal import UnitLint
 
 extension Findings {
   mutating func check(quadlet file: CompanionFile, _ type: QuadletType) {
-    if file.bytes.starts(with: [0xef, 0xbb, 0xbf]) {
+    if file.bytes.hasByteOrderMark {
       add(
         QuadletRules.unreadableLine, "the file starts with a byte order mark", at: file.text.span(0..<3),
         help: "save it as UTF-8 without one")
