@@ -10,7 +10,12 @@
     package.flake = false;
   };
 
-  outputs = { self, nixpkgs, package }:
+  outputs =
+    {
+      self,
+      nixpkgs,
+      package,
+    }:
     let
       pkgs = nixpkgs.legacyPackages.x86_64-linux;
       missingPackage = ''
@@ -25,7 +30,10 @@
         src = if builtins.pathExists "${package}/bin/imagegen" then package else throw missingPackage;
         # Programs of other distributions look for their libraries where NixOS has none.
         nativeBuildInputs = [ pkgs.autoPatchelfHook ];
-        buildInputs = [ pkgs.stdenv.cc.cc.lib pkgs.zstd ];
+        buildInputs = [
+          pkgs.stdenv.cc.cc.lib
+          pkgs.zstd
+        ];
         installPhase = "cp -r . $out";
         # The installers and the examples' scripts are sent to servers, so they must not change.
         dontStrip = true;

@@ -30,10 +30,11 @@ let
   # What messages and `--wipe` call a disk.
   called = name: if said ? ${name} then name else cfg.${name}.device;
   kept = disk: disk.keep or [ ];
+  serialOrDash = disk: if disk.serial == null then "-" else disk.serial;
   isSystem = name: name == "main" || builtins.attrNames cfg == [ name ];
   diskFacts = each (
     name: disk:
-    "disk ${called name} ${disk.device} ${if disk.serial == null then "-" else disk.serial} ${toString disk.bytes}\n"
+    "disk ${called name} ${disk.device} ${serialOrDash disk} ${toString disk.bytes}\n"
     + lib.optionalString (isSystem name) "system ${called name}\n"
     + lib.concatStrings (map (content: "keep ${name} ${content}\n") (kept disk))
     + lib.optionalString (disk.label or null != null) "label ${name} ${disk.label}\n"
@@ -46,14 +47,15 @@ let
     + lib.optionalString (config.imagegen.refusesUnrecognisedDisks or false) "unrecognised refuse\n";
   # As functions: some of disko's scripts are copied to a machine without what they refer to.
   rule = lib.concatStrings (
-    map (name: "imagegen-${name}() (\n${builtins.readFile (./disk-guard + "/imagegen-${name}.sh")})\n") [
-      "decide"
-      "disks"
-      "fact"
-      "fit"
-      "forget"
-      "mark"
-    ]
+    map (name: "imagegen-${name}() (\n${builtins.readFile (./disk-guard + "/imagegen-${name}.sh")})\n")
+      [
+        "decide"
+        "disks"
+        "fact"
+        "fit"
+        "forget"
+        "mark"
+      ]
   );
 
   # disko opens the path, whichever disk has the serial number.
@@ -81,7 +83,10 @@ let
         "gpt"
         "zfs"
       ];
-      role = lib.optionalString (said ? ${name} && !isSystem name) (name + lib.optionalString (kept disk != [ ]) " keep");
+      markCommand = if hasTable && owner != null then "own" else "imagegen-forget";
+      role = lib.optionalString (said ? ${name} && !isSystem name) (
+        name + lib.optionalString (kept disk != [ ]) " keep"
+      );
     in
     ''
       name=$(name_of ${lib.escapeShellArg disk.device})
@@ -92,7 +97,7 @@ let
       if [ "$verdict" = format ]; then
         printf '%s\n' ${lib.escapeShellArg disk.device} >> "$run/wipe"
         if ! is_claimed "$name"; then
-          ${if hasTable && owner != null then "own" else "imagegen-forget"} "$name" ${lib.escapeShellArg role} > /dev/null || exit
+          ${markCommand} "$name" ${lib.escapeShellArg role} > /dev/null || exit
         fi
       fi
     '';

@@ -35,7 +35,9 @@ let
   closure =
     pick: names:
     let
-      keys = map (key: { inherit key; });
+      keys = map (key: {
+        inherit key;
+      });
       found = builtins.genericClosure {
         startSet = keys names;
         operator = { key }: keys (concatMap (need: pick need.nodes) needs.${key});

@@ -11,10 +11,25 @@
   # The scripts that disko offers (lib/default.nix of March 2026).
   scripts ?
     let
-      names = [ "destroy" "format" "mount" "unmount" "formatMount" "destroyFormatMount" ];
-      files = [ "destroyScript" "formatScript" "mountScript" "diskoScript" ];
+      names = [
+        "destroy"
+        "format"
+        "mount"
+        "unmount"
+        "formatMount"
+        "destroyFormatMount"
+      ];
+      files = [
+        "destroyScript"
+        "formatScript"
+        "mountScript"
+        "diskoScript"
+      ];
     in
-    builtins.concatMap (name: [ name "${name}NoDeps" ]) (names ++ files),
+    builtins.concatMap (name: [
+      name
+      "${name}NoDeps"
+    ]) (names ++ files),
 }:
 let
   # As much of nixpkgs as the module uses.

@@ -43,9 +43,7 @@ let
         outPath = "/${name}";
         packages = lib.genAttrs lib.systems.flakeExposed (
           _:
-          lib.genAttrs (builtins.fromJSON (builtins.readFile words)) (
-            one: packages.${one} or packages.hello
-          )
+          lib.genAttrs (builtins.fromJSON (builtins.readFile words)) (one: packages.${one} or packages.hello)
         );
       });
   file = import (flake + "/flake.nix");

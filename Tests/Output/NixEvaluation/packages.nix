@@ -428,7 +428,12 @@ let
         _:
         lib.genAttrs [ "optionsAsciiDoc" "optionsCommonMark" "optionsJSON" ] (name: make { inherit name; });
       # These arguments of disko's default.nix are words, but not packages.
-      callPackage = lib.callPackageWith (removeAttrs self [ "diskoLib" "rootMountPoint" ]);
+      callPackage = lib.callPackageWith (
+        removeAttrs self [
+          "diskoLib"
+          "rootMountPoint"
+        ]
+      );
       callPackages = lib.callPackagesWith (self // { inherit lib; });
       makeWrapper = make { name = "make-wrapper"; };
       copyPathToStore = one: "${one}";
