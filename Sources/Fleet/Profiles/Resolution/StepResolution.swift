@@ -52,16 +52,19 @@ extension ServiceResolution {
     PortNumber
   >? {
     let word = node.text(key) ?? standard.map { Sourced($0, .standard("step.\(key)")) }
-    guard let word else { return nil }
-    if let port = evaluation.service.ports.first(where: { $0.name.value.description == word.value }) {
-      return Sourced(port.number.value, word.origin)
-    }
-    let known = evaluation.service.ports.map(\.name.value.description).sorted()
+    guard let word, let port = port(named: word.value, at: word.span ?? node.span) else { return nil }
+    return Sourced(port.number.value, word.origin)
+  }
+
+  /// Returns the service's port of that name. If there is none, it reports an error at `span`.
+  mutating func port(named name: String, at span: Span) -> Port? {
+    let ports = evaluation.service.ports
+    if let port = ports.first(where: { $0.name.value.description == name }) { return port }
+    let knownNames = ports.map(\.name.value.description)
     evaluation.add(
       Diagnostic(
-        ProfileRules.unknownReference, "\(evaluation.service.name.value) has no port named \(word.value)",
-        at: word.span ?? node.span,
-        help: Evaluation.suggestion(for: word.value, among: known, declaredUnder: "ports")))
+        ProfileRules.unknownReference, "\(evaluation.service.name.value) has no port named \(name)",
+        at: span, help: Evaluation.suggestion(for: name, among: knownNames, declaredUnder: "ports")))
     return nil
   }
 

@@ -97,8 +97,8 @@ extension ServiceResolution {
     let leaderPort = node.sourced("to") { Name(String($0.dropFirst(7))) }?.value.description ?? "api"
     let addressPort = node["address"]?.scalarText ?? "raft"
     guard let path = value("post", of: node, as: Grammar.urlPath), let bodyNode = node["json"],
-      let api = namedPort(leaderPort, at: node["to"] ?? node),
-      let raft = namedPort(addressPort, at: node["address"] ?? node)
+      let api = port(named: leaderPort, at: (node["to"] ?? node).span),
+      let raft = port(named: addressPort, at: (node["address"] ?? node).span)
     else { return nil }
     checkLeader(of: group, by: api, at: node["to"] ?? node)
     let body = evaluation.content(bodyNode) ?? .table([], bodyNode.origin)
@@ -149,17 +149,6 @@ extension ServiceResolution {
       headers: (node["headers"]?.entries ?? []).compactMap { entry in
         entry.value.scalarText.map { (name: entry.key, value: Sourced($0, entry.value.origin)) }
       }.sorted { $0.name < $1.name })
-  }
-
-  private mutating func namedPort(_ name: String, at node: YAMLNode) -> Port? {
-    if let port = evaluation.service.ports.first(where: { $0.name.value.description == name }) { return port }
-    evaluation.add(
-      Diagnostic(
-        ProfileRules.unknownReference, "\(evaluation.service.name.value) has no port named \(name)",
-        at: node.span,
-        help: Evaluation.suggestion(
-          for: name, among: evaluation.service.ports.map(\.name.value.description), declaredUnder: "ports")))
-    return nil
   }
 
   /// A node that joins has to reach the leader: by a network they share.
