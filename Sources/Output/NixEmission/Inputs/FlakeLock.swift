@@ -48,7 +48,9 @@ public struct FlakeLock: Sendable {
     {
       throw JSONError("it has a merge conflict", at: marker.startIndex)
     }
-    let json = try JSONReader.parse(bytes.hasByteOrderMark ? Array("   ".utf8) + bytes[3...] : bytes)
+    // Spaces replace a byte order mark, so that errors keep their offsets.
+    let padding = Array(repeating: UInt8(ascii: " "), count: bytes.byteOrderMarkLength)
+    let json = try JSONReader.parse(padding + bytes.removingByteOrderMark())
     guard let root = json["root"]?.text, let members = json["nodes"]?.members, let top = json["nodes"]?[root],
       let version = json["version"]?.number
     else { throw JSONError("it lacks `nodes`, `root` or `version`", at: 0) }

@@ -47,14 +47,15 @@ struct ClientFiles: Sendable {
   func readPins() throws(HostError) {
     var text = ""
     if try HostFile.status(knownHosts) != nil {
-      text = String(decoding: try HostFile.read(knownHosts, limit: 16 << 20), as: UTF8.self)
+      let bytes = try HostFile.read(knownHosts, limit: 16 << 20)
+      text = String(decoding: bytes.removingByteOrderMark(), as: UTF8.self)
     }
     // ssh would trust both sides.
     guard !text.split(whereSeparator: \.isNewline).contains(where: { $0.hasPrefix("<<<<<<<") }) else {
       throw HostError(
         operation: "use host keys between git's conflict markers in", path: knownHosts, errno: 22)
     }
-    try HostFile.write(Array(text.trimmingPrefix("\u{feff}").utf8), to: pins, mode: 0o600)
+    try HostFile.write(Array(text.utf8), to: pins, mode: 0o600)
   }
 
   /// The first value of a keyword wins, so what follows the operator's files is a default.

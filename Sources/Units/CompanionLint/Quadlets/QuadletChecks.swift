@@ -7,8 +7,8 @@ extension Findings {
   mutating func check(quadlet file: CompanionFile, _ type: QuadletType) {
     if file.bytes.hasByteOrderMark {
       add(
-        QuadletRules.unreadableLine, "the file starts with a byte order mark", at: file.text.span(0..<3),
-        help: "save it as UTF-8 without one")
+        QuadletRules.unreadableLine, "the file starts with a byte order mark",
+        at: file.text.span(0..<file.bytes.byteOrderMarkLength), help: "save it as UTF-8 without one")
     }
     checkSyntax(of: file, QuadletRules.unreadableLine)
     let meant: Set<String> = checkNames(in: file, type)
