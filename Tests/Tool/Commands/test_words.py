@@ -110,6 +110,12 @@ class Operands(ProjectCase):
             self.assertIn("belongs to the command, put `--` before its first word", self.type(f"imagegen {line}", 2))
         self.type("imagegen exec app -- ls -l", 3)
 
+    def test_a_restart_without_a_service_asks_for_one(self):
+        self.type("imagegen secrets shop")
+        for nodes in "shop", "node01":
+            command = self.offered(self.type(f"imagegen restart {nodes} --yes", 2), f"restart SERVICE {nodes}")
+            self.type(command.replace("SERVICE", "app") + " --yes", 3)
+
     def test_swapped_operands_are_offered_in_their_order(self):
         self.type("imagegen secrets shop; mkdir .ssh; ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519")
         for wrong, status, right, then in [

@@ -32,7 +32,12 @@ struct RestartCommand: RolloutCommand {
   init(_ session: Session) throws {
     let operands = session.arguments.operands
     let services = operands[0].split(separator: ",", omittingEmptySubsequences: false).map(String.init)
-    let nodes = try NodeOperands(Array(operands.dropFirst()), session.arguments, form: "\(operands[0]) FLEET")
+    let nodes: NodeOperands
+    do {
+      nodes = try NodeOperands(Array(operands.dropFirst()), session.arguments, form: "\(operands[0]) FLEET")
+    } catch {
+      throw Self.missingServiceError(for: operands, in: session) ?? error
+    }
     try self.init(session, services: services, nodes: nodes)
     self.operands = operands
   }
@@ -79,8 +84,21 @@ struct RestartCommand: RolloutCommand {
     guard operands.count > 1, let last = operands.last,
       let selection = FleetSelection.lookUp(Array(operands.dropLast()), in: session)
     else { return nil }
-    let knownServices = selection.parts.flatMap(\.context.fleet.services.keys).map(\.description)
     let firstService = String(last.prefix { $0 != "," })
-    return knownServices.contains(firstService) ? [last] + operands.dropLast() : nil
+    return selection.serviceNames.contains(firstService) ? [last] + operands.dropLast() : nil
   }
+
+  /// Returns an error if the operands name nodes and leave out the service, and nil otherwise.
+  private static func missingServiceError(for operands: [String], in session: Session) -> CommandFailure? {
+    guard let selection = FleetSelection.lookUp(operands, in: session),
+      !selection.serviceNames.contains(operands[0])
+    else { return nil }
+    let command = OfferedCommand(.restart, ["SERVICE"] + operands)
+    return .usage(
+      "restart needs a service before \(operands[0])", help: "run `\(command)` with the same options")
+  }
+}
+
+extension FleetSelection {
+  fileprivate var serviceNames: [String] { parts.flatMap(\.context.fleet.services.keys).map(\.description) }
 }
