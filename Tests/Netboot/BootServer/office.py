@@ -27,7 +27,8 @@ state: {data: 1GiB}
 ports: {client: {tcp: 2379, from: [peers]}}
 health: {live: {tcp: client}, ready: {http: client, path: /health, quorum: kv}}
 """
-# A NixOS boot image, a kernel, loaders and a Debian of a few bytes, which nothing boots.
+# A NixOS boot image, a kernel, loaders and a Debian of a few bytes, which nothing boots. The image's store is a file,
+# because earlier.py publishes it with 0.3.0, which rejects a link there.
 PARTS = r"""system=1p5n5zl4dlyjcdhh4r8m2q6m0xg7zsbf-nixos-system-installer-25.11 modules=initrd/lib/modules/6.12.0
 mkdir -p image loaders $modules/kernel store/$system debian/var/lib/imagegen-os
 for file in image/bzImage store/$system/init loaders/undionly.kpxe loaders/snponly.efi; do echo $file >$file; done
@@ -35,8 +36,7 @@ for name in virtio_pci virtio_blk virtio_net; do
   echo $name >$modules/kernel/$name.ko; echo kernel/$name.ko: >>$modules/modules.dep
 done
 : >debian/var/lib/imagegen-os/shared-keys
-mkdir -p initrd/nix/store; ln -s /nix/store/0f3c-squashfs.img initrd/nix-store.squashfs
-mksquashfs store initrd/nix/store/0f3c-squashfs.img -quiet -no-progress -mem 64M
+mksquashfs store initrd/nix-store.squashfs -quiet -no-progress -mem 64M
 (cd initrd; find . | cpio --create --format newc --quiet) | zstd -q >image/initrd
 printf '#!ipxe\nkernel bzImage init=/nix/store/%s/init initrd=initrd\ninitrd initrd\nboot\n' $system >image/netboot.ipxe"""
 
