@@ -11,7 +11,7 @@ import tempfile
 HERE = pathlib.Path(__file__).resolve().parent
 RECORDED = HERE / "recorded"
 # The commits that are recorded, oldest first. Each offers what those before it do.
-VERSIONS = ["f6bdaba", "79f002d6", "aad38e4a", "0bc554ba", "ba596261"]
+VERSIONS = ["f6bdaba", "79f002d6", "aad38e4a", "0bc554ba", "ba596261", "1e6b610a"]
 PATIENCE = 120  # seconds for one command line
 # The programs wait for the disk whenever they write, and a busy disk takes longer than all the rest.
 MEMORY = "/dev/shm"

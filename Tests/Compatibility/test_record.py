@@ -55,5 +55,9 @@ class FifthRecord(Record):
     version = "ba596261"
 
 
+class SixthRecord(Record):
+    version = "1e6b610a"
+
+
 if __name__ == "__main__":
     unittest.main()

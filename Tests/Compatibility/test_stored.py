@@ -474,6 +474,7 @@ class RackAndBackupFiles(ShippedFiles):
     disk_guard = "readsDisks"
     # Its boot roots have the second format already.
     needs_migration = False
+    site_bundle_format = "imagegen.bundle/3"
 
     def test_the_record_of_a_build_step_vouches_for_its_output(self):
         # The name of a step's directory depends on where the checkout is, so a build has to show the present name.
@@ -531,7 +532,7 @@ class RackAndBackupFiles(ShippedFiles):
     def test_the_profiles_of_init_build_a_release_with_https_and_a_backup(self):
         self.run_line("cd site && echo /srv/restic | imagegen secrets set shop/backup-repository && imagegen build shop")
         content = self.run_line("tar -xOf site/out/shop/web1/bundle/*.tar")
-        for text in "imagegen.bundle/3", "shop.example.org", "DIRECTORIES=/var/lib/shop\n", "restic restore":
+        for text in self.site_bundle_format, "shop.example.org", "DIRECTORIES=/var/lib/shop\n", "restic restore":
             self.assertTrue(text in content, text)
 
     def test_a_node_does_not_take_the_files_of_a_failed_restore_for_its_data(self):
@@ -545,6 +546,98 @@ class RackAndBackupFiles(ShippedFiles):
         self.assertIn("/var/lib/shop", lacking_data("backups/restoring"))
         (self.directory / "backups/restoring/var/lib/imagegen/restores").unlink()
         self.assertNotIn("/var/lib/shop", lacking_data("backups/restoring"))
+
+
+class VaultAndNixOSFiles(RackAndBackupFiles):
+    """The same from 1e6b610a, and what make-vault and make-nixos made.
+
+    Tests/Rollout/Lab/backups.py reads its partial snapshot and its record of a failed run, which need restic and a running node.
+    """
+
+    version = "1e6b610a"
+    site_bundle_format = "imagegen.bundle/4"
+    bundle = "vault/out/vault/store1/bundle/store1-0.1.0.tar"
+
+    def read_manifest(self):
+        return json.loads(self.run_line(f"tar -xOf {self.bundle} manifest.json"))
+
+    def refusals(self, root, option):
+        """The codes of the rules with which a root of the vault refuses the bundle."""
+        line = f"imagegen-install check {self.bundle} --root vault-roots/{root} {option}"
+        status, _, errors = self.places.programs.run(line, self.directory)
+        codes = re.findall(r"refused\[(\w+)\]", errors)
+        self.assertEqual(status != 0, bool(codes), errors)
+        return codes
+
+    # Bundles and nodes
+
+    def test_a_bundle_of_the_fourth_format_installs(self):
+        self.assertEqual(self.read_manifest()["format"], "imagegen.bundle/4")
+        self.install(f"install {self.bundle} --no-start --start-empty", "vault-roots/new")
+        for root in "vault-roots/new", "vault-roots/installed":
+            self.assertEqual(self.active(root), "0.1.0")
+            self.install("attest", root)
+
+    def test_a_strict_library_search_refuses_a_node_without_an_indirect_library(self):
+        self.assertEqual(self.refusals("new", "--start-empty"), [])
+        (self.directory / "vault-roots/new/usr/lib/libsecond.so").unlink()
+        self.assertEqual(self.refusals("new", "--start-empty"), ["ND009"])
+
+    def test_only_files_outside_a_kept_mount_are_in_the_way_of_a_restore(self):
+        for directory, expected in ("srv/kept/files", []), ("var/lib/archive", ["ND066"]):
+            self.run_line(f"cd vault-roots/new && mkdir -m 700 {directory} && touch {directory}/upload")
+            self.assertEqual(self.refusals("new", "--restore"), expected)
+
+    def test_a_used_directory_is_recognised_by_its_inode_number(self):
+        root = self.directory / "vault-roots/removed"
+        self.run_line(f"install -D -m 644 -t {root}/etc/imagegen/keys.d vault/secrets/vault/keys/release.pub")
+        record, inode = root / "var/lib/imagegen/used-directories", (root / "var/lib/archive").stat().st_ino
+        # An archive does not keep inode numbers, so the test replaces the recorded one.
+        for number, expected in (inode, []), (inode + 1, ["ND066"]):
+            record.write_text(re.sub(r"^\d+", str(number), record.read_text()))
+            self.assertEqual(self.refusals("removed", "--restore"), expected)
+
+    def test_the_probes_of_a_release_judge_the_page_behind_a_redirect(self):
+        (probe,) = (unit["health"]["ready"] for unit in self.read_manifest()["units"] if "health" in unit)
+        operand = json.dumps({"probe": probe})
+        for words in f"probe '{operand}'", "health archive --timeout 1":
+            command = f"imagegen-install {words} --root vault-roots/installed 2>&1"
+            self.run_line(f"'{HERE}/with-redirect' 200 {command}")
+            self.assertIn("/login: 500", self.run_line(f"'{HERE}/with-redirect' 500 {command}", 1))
+
+    # Profiles
+
+    def test_the_keys_about_data_probes_and_scripts_reach_a_new_bundle(self):
+        self.run_line("cd vault && rm -r out && imagegen build vault")
+        manifest = self.read_manifest()
+        # The cache has `has-data: false`.
+        self.assertCountEqual([directory for _, directory in manifest["host"]["restore"]], ["srv/kept/files", "var/lib/archive"])
+        self.assertEqual([unit["health"]["ready"]["follow_redirects"] for unit in manifest["units"] if "health" in unit], [True])
+        self.assertIn("restic restore", self.text("vault/out/vault/store1/files/etc/restic-backup/backup.sh"))
+
+    # NixOS
+
+    def test_the_bundle_of_a_nixos_node_is_whole(self):
+        self.install("verify nixos/out/metal/node01/bundle/node01-0.1.0.tar --keys $PWD/nixos/secrets/metal/keys")
+
+    def test_a_build_keeps_the_flake_and_the_bundles_of_a_nixos_fleet(self):
+        before = [path for path in self.files("nixos/out") if not re.search("/flake/modules/|/netboot/images/", path)]
+        self.assertLessEqual({"metal/flake/nodes/node01/own/site.nix", "metal/node01/bundle/node01-0.1.0.tar"}, set(before))
+        self.run_line("cd nixos && imagegen build metal")
+        after = self.files("nixos/out")
+        self.assertEqual([path for path in before if path not in after], [])
+
+    def test_a_build_recognises_a_boot_image_and_replaces_it(self):
+        image = "nixos/out/metal/node01/netboot/images/installer"
+        list_overlay = f"bsdtar -tf {image}/node.cpio"
+        members = set(self.run_line(list_overlay).splitlines())
+        self.assertTrue(members)
+        # A build cannot keep this image, whose initrd is a hole.
+        self.assertIn("warning[NB048]", self.run_line("cd nixos && imagegen build node01 2>&1"))
+        self.assertEqual(self.files(image), {})
+        self.run_line("cd nixos && imagegen build node01 --boot-image --kernel ../image/bzImage --modules ../rack/modules")
+        self.assertCountEqual(self.files(image), ["bzImage", "initrd", "node.cpio"])
+        self.assertLessEqual(members, set(self.run_line(list_overlay).splitlines()))
 
 
 if __name__ == "__main__":
