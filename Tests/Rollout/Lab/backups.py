@@ -263,3 +263,29 @@ class RecordedBackup(BackupCase):
 
         self.type(f"mv ../backup.yaml profiles/shop/services; {COMMIT} --allow-empty; imagegen lab deploy shop --yes")
         self.assertIn("saved snapshot", self.type("imagegen lab run web1 save"))
+
+
+class RecordedPartialBackup(BackupCase):
+    """The profiles, the repository and the record of a failed run that 1e6b610a has written, with `make-backups --partial`."""
+
+    def restore_on_new_host(self):
+        return self.type("""imagegen lab up; imagegen lab secrets set backup-password <../backups/password
+            tar -cC ../backups restic | imagegen lab exec --on web1 -- tar -xC /var/backups
+            imagegen lab deploy shop --yes --restore""")
+
+    def test_a_partial_snapshot_is_restored_only_by_name_and_its_failed_run_is_reported(self):
+        self.make({".gitignore": ""})
+        self.type(f"""tar -xf '{ROOT}/Tests/Compatibility/recorded/1e6b610a/stored.tar.xz' -C .. ./backups
+            cp -a ../backups/project/. .; sed -i 's/kind: password/kind: given/' profiles/shop/fleet.yaml; {COMMIT}""")
+        self.addCleanup(self.type, "imagegen lab down")
+        partial = re.search(r"partial snapshot (\w+) is newer", self.restore_on_new_host())[1]
+        self.assertEqual(self.on("cat /var/lib/shop/upload"), "first")
+
+        self.type("""imagegen lab status
+            tar -cC ../backups/saved var/lib/imagegen/good-runs | imagegen lab exec --on web1 -- tar -xC /""")
+        self.assertIn("failed in a manual run of the task backup.save", self.type("! imagegen lab status"))
+
+        self.type(f"sed -i 's/# SNAPSHOT: .*/SNAPSHOT: \"{partial}\"/' profiles/shop/services/backup.yaml; {COMMIT}; imagegen lab down web1")
+        self.restore_on_new_host()
+        restored = self.on("cd /; cat /var/lib/shop/upload; runuser -u postgres -- psql -Atc 'select * from orders'")
+        self.assertEqual(restored.split(), ["second", "2"])

@@ -115,6 +115,12 @@ class DeployedByFourthVersion(Deployed):
     commit, version = "ba596261", "0.4.0"
 
 
+class DeployedByFifthVersion(Deployed):
+    """The same with 1e6b610a."""
+
+    commit, version = "1e6b610a", "0.5.0"
+
+
 class Trees(trees.SiteCase):
     """0bc554ba left what was written into a tree in the release of that time."""
 
@@ -213,3 +219,9 @@ class ContainersOfFourthVersion(Containers):
     """The same with ba596261."""
 
     commit = "ba596261"
+
+
+class ContainersOfFifthVersion(Containers):
+    """The same with 1e6b610a."""
+
+    commit = "1e6b610a"
