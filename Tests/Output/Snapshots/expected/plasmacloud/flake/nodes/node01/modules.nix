@@ -1,0 +1,9 @@
+{
+  imports = [
+    ../../modules/closed-ports.nix
+    ../../modules/deploy-access.nix
+    ../../modules/disk-guard.nix
+    ../../modules/first-boot-automation.nix
+    ../../modules/stale-links.nix
+  ];
+}
