@@ -2,7 +2,7 @@
 # unibus: three Debian servers that run membershipd from a bundle.
 # docs/decisions.md explains the choices that are worth copying, and what to replace
 # before you deploy it.
-fleet: {schema: 1, name: unibus, formed: false, imagegen: 0.5.0}
+fleet: {schema: 1, name: unibus, formed: false, imagegen: 0.6.0}
 release: {version: 0.1.0, sequence: 1, epoch: 2025-12-12}
 
 networks:

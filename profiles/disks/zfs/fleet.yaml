@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../imagegen.schema.json
 # A ZFS pool on one disk; data may take 20GiB of it.
-fleet: {schema: 1, name: zfs, domain: disks.internal, formed: false, imagegen: 0.5.0}
+fleet: {schema: 1, name: zfs, domain: disks.internal, formed: false, imagegen: 0.6.0}
 uses: ../single-ext4
 release: {version: 0.1.0, sequence: 1, epoch: 2025-12-12}

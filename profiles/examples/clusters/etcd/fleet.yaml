@@ -1,5 +1,5 @@
 # Three Debian hosts that form an etcd cluster. Copy this directory to profiles/etcd, then run ./fetch-program.
-fleet: {schema: 1, name: etcd, domain: example.internal, formed: false, imagegen: 0.5.0}
+fleet: {schema: 1, name: etcd, domain: example.internal, formed: false, imagegen: 0.6.0}
 release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
 networks:
   lan: {cidr: 10.77.0.0/24, gateway: 10.77.0.1, dns: [10.77.0.1], names: hosts-file}
