@@ -32,11 +32,12 @@ struct UnitOptions {
         // Instances are wanted, never the template.
         if !name.hasSuffix("@") { Self.addLists(section, Self.installs, to: &options) }
       default:
-        let isOption = { (directive: UnitFile.Directive) -> Bool in
-          directive.key == NodeUnits.stopsIfChanged && directive.value == "false" && kind.suffix == "service"
-        }
-        if let found = section.directives.first(where: isOption) {
-          options.add("stopIfChanged", to: .boolean(false), found.origin)
+        for (key, option) in Self.switchOptions where kind.suffix == "service" {
+          let isOption = { (directive: UnitFile.Directive) in
+            directive.key == key && directive.value == "false"
+          }
+          guard let found = section.directives.first(where: isOption) else { continue }
+          options.add(option, to: .boolean(false), found.origin)
           section.directives.removeAll(where: isOption)
         }
         options.add(kind.option, set: Self.config(section.directives, references), startsGroup: true)
@@ -44,6 +45,11 @@ struct UnitOptions {
     }
     self.options = options
   }
+
+  /// Directives of [Service] that NixOS's switch reads, with the options that write them.
+  private static let switchOptions: KeyValuePairs<String, String> = [
+    NodeUnits.restartsIfChanged: "restartIfChanged", NodeUnits.stopsIfChanged: "stopIfChanged",
+  ]
 
   private typealias Kind = (suffix: String, attribute: String, section: String, option: String)
 

@@ -67,6 +67,11 @@ struct ScheduledUnits {
     if launcher == nil { lines.addCredentials(service.credentials) }
     addStamp(&lines, on: node)
     lines.add("TimeoutStartSec", task.timeout.description, origin)
+    if isNixOS {
+      // A switch would otherwise end a running job whose unit has changed or is gone, and start a changed one again.
+      unit.add("X-StopOnRemoval", "false", origin)
+      lines.add(NodeUnits.restartsIfChanged, "false", origin)
+    }
     report.merge(lines.report)
     return file(name + ".service", [("Unit", unit), ("Service", lines)])
   }
