@@ -53,13 +53,18 @@ struct HardwareModule {
       module.add("imagegen", set: set, startsGroup: true)
     }
     if let own = node.ownDisks { module.add("imagegen", set: guarding(own), startsGroup: true) }
-    return isGuest ? .function(.attributes(["modulesPath"], isOpen: true), .set(module)) : .set(module)
+    return arguments.isEmpty ? .set(module) : .function(.attributes(arguments, isOpen: true), .set(module))
   }
 
   private var hardware: NixSet {
     var set = NixSet()
-    if !isGuest, node.hasDiskLayout {
+    if !isGuest || !node.netboot.firmwareFiles.isEmpty, node.hasDiskLayout {
       set.add("enableRedistributableFirmware", flag: true, .standard("nixos.firmware"))
+    }
+    if needsMicrocode {
+      for vendor in ["amd", "intel"] {
+        set.add("cpu", vendor, "updateMicrocode", strongDefault: .boolean(true), .standard("nixos.microcode"))
+      }
     }
     guard let report = node.hardware else { return set }
     var facter = NixSet()
@@ -133,6 +138,14 @@ struct HardwareModule {
   }
 
   private var isGuest: Bool { node.isVirtual }
+
+  /// A hardware report names the processor's vendor, and so does the configuration of a machine that runs already.
+  private var needsMicrocode: Bool {
+    !isGuest && node.hasDiskLayout && node.hardware == nil && node.target.architecture.value == .x86_64
+  }
+
+  /// The arguments of the module's function.
+  private var arguments: [String] { isGuest ? ["modulesPath"] : needsMicrocode ? ["lib"] : [] }
 
   /// Other hypervisors than QEMU have other disks.
   private var hasGuestDisks: Bool { isGuest && node.hasVirtioDisks }
