@@ -45,15 +45,16 @@ struct FleetData {
     let addresses = entry.addresses.sorted { $0.network < $1.network }.map { address in
       JSONValue.Member(address.network.description, .string(address.address.value.description))
     }
-    let facts: JSONValue = .object([
-      "addresses": .object(addresses),
-      "fullName": .string(fleet.fullName(of: entry)),
-      "hostName": .string(entry.host.value),
-      "mode": .string(fleet.mode(of: entry).value.rawValue),
-      "roles": .strings(entry.roles.map(\.description)),
-      "services": .strings(entry.services.map(\.description)),
-      "system": .string(architecture.nixSystem),
-    ])
-    return JSONValue.Member(entry.name.value.description, facts)
+    let members: [JSONValue.Member] = [
+      .init("addresses", .object(addresses)),
+      .init("fullName", .string(fleet.fullName(of: entry))),
+      .init("hostName", .string(entry.host.value)),
+      .init("mode", .string(fleet.mode(of: entry).value.rawValue)),
+      .init("roles", .strings(entry.roles.map(\.description))),
+      .init("services", .strings(entry.services.map(\.description))),
+      .init("system", .string(architecture.nixSystem)),
+    ]
+    let serviceFacts = nodes.facts[entry.name.value]?.members ?? []
+    return JSONValue.Member(entry.name.value.description, .object(members + serviceFacts))
   }
 }

@@ -15,6 +15,10 @@ public struct NixNodes: Sendable {
   private(set) var hardwareReport: Sourced<String>?
   /// State versions, each with its first place in the profiles.
   private(set) var stateVersions: [NixOSRelease: Sourced<String>] = [:]
+  /// What modules can learn about each node's services.
+  private(set) var facts: [Name: NodeFacts] = [:]
+  /// Nodes with equal facts share their memory.
+  private var distinctFacts: Set<NodeFacts> = []
   private var found: [ProgramKey: Program] = [:]
 
   /// Gathers nothing yet.
@@ -25,6 +29,7 @@ public struct NixNodes: Sendable {
     guard node.target.isNixOS else { return }
     let architecture = node.target.architecture.value
     architectures[node.name.value] = architecture
+    facts[node.name.value] = distinctFacts.insert(NodeFacts(of: node)).memberAfterInsert
     keys.formUnion(node.access.allKeys.map(\.value))
     if Self.hasSteps(node), onNodePrograms[architecture] == nil {
       onNodePrograms[architecture] = node.firstBoot.executable.map(\.lastComponent)
@@ -45,8 +50,11 @@ public struct NixNodes: Sendable {
     }
   }
 
-  /// Adds a node that has the same system, keys and programs as one that was added before.
-  public mutating func add(_ name: Name, like other: Name) { architectures[name] = architectures[other] }
+  /// Adds a node that has the same system, keys, programs, ports and data as one that was added before.
+  public mutating func add(_ name: Name, like other: Name) {
+    architectures[name] = architectures[other]
+    facts[name] = facts[other]
+  }
 
   /// Whether there is no node.
   public var isEmpty: Bool { architectures.isEmpty }

@@ -4,14 +4,13 @@ internal import YAMLSources
 
 /// The settings of a node on which the shared files of the fleet's flake depend.
 ///
-/// Nodes with equal settings add the same systems, keys and programs to the flake. A build therefore resolves only one
-/// of them, unless it builds the others too.
+/// Nodes with equal settings add the same systems, keys, programs, ports and data directories to the flake. A build
+/// therefore resolves only one of them, unless it builds the others too.
 struct FlakeSettings: Hashable {
-  /// Overriding these keys changes neither the programs of a service nor whether it has first-boot steps.
+  /// Overriding these keys changes no program, port or data directory of a service, nor whether it has first-boot steps.
   private static let unrelatedServiceKeys: Set<String> = [
-    "credentials", "description", "environment", "environment-file", "files", "health", "ports", "sandbox",
-    "start",
-    "state", "unit",
+    "credentials", "description", "environment", "environment-file", "files", "health", "sandbox", "start",
+    "unit",
   ]
 
   private let roles: [Name]
