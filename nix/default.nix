@@ -1,6 +1,7 @@
 # What a node imports if it has no modules.nix, which fleets get from `imagegen: 0.5.0`.
 {
   imports = [
+    ./boot-entries.nix
     ./closed-ports.nix
     ./data-disks.nix
     ./deploy-access.nix

@@ -31,6 +31,7 @@ struct ConfigurationModule {
     module.add("boot", set: boot, startsGroup: true)
     module.add(["services", "openssh"], to: .set(ssh), .standard("nixos.ssh"), startsGroup: true)
     addUsers(to: &module)
+    module.add("imagegen", set: ownOptions, startsGroup: true)
     if !node.allPackages.isEmpty {
       let packages = node.allPackages.map { Self.package($0.value) }
       module.add(
@@ -42,6 +43,16 @@ struct ConfigurationModule {
     if node.hasDiskLayout { addUpkeep(to: &module) }
     let arguments = ["lib"] + (node.allPackages.isEmpty ? [] : ["pkgs"])
     return .function(.attributes(arguments, isOpen: true), .set(module))
+  }
+
+  /// The options of imagegen's hand-written modules that concern the whole system.
+  private var ownOptions: NixSet {
+    var set = NixSet()
+    if let position = BootLoaderOptions(node: node, plan: plan).entryPosition {
+      set.add("bootEntries", to: .literal(position.rawValue), .standard("nixos.efi-variables"))
+    }
+    if node.access.user.value == .root { set.add("deploysAsRoot", flag: true, node.access.user.origin) }
+    return set
   }
 
   /// What fills a disk or goes bad unseen. A module of the user's may say otherwise.
@@ -82,11 +93,7 @@ struct ConfigurationModule {
 
   private var boot: NixSet {
     var set = NixSet()
-    if let plan {
-      set.add("loader", set: loader(plan))
-    } else if let own = node.ownDisks {
-      set.add("loader", set: loader(own))
-    }
+    set.add("loader", set: BootLoaderOptions(node: node, plan: plan).options)
     set.add("kernelModules", list: node.kernelModules)
     set.add("kernelParams", list: screen + node.kernelArguments)
     var sysctl = NixSet()
@@ -106,114 +113,6 @@ struct ConfigurationModule {
       !consoles.contains(where: { $0.value.hasPrefix("console=tty") && !$0.value.hasPrefix("console=ttyS") })
     else { return [] }
     return [Sourced("console=tty0", first.origin)]
-  }
-
-  /// As many generations as the boot partition holds. The loader's editor would let whoever is at the
-  /// console boot with `init=/bin/sh`.
-  private func loader(_ plan: DiskPlan) -> NixSet {
-    var loader = NixSet()
-    var options = NixSet()
-    let firmware = plan.firmware
-    let standard = Origin.standard("nixos.boot-loader")
-    switch plan.loader {
-    case .none:
-      // NixOS installs GRUB unless it is told not to.
-      loader.add("grub", "enable", flag: false, firmware.origin)
-      return loader
-    case .systemdBoot(let mountPoint):
-      options.add("enable", to: .boolean(true), firmware.origin)
-      options.add(
-        "configurationLimit", strongDefault: .integer(plan.generations.value), plan.generations.origin)
-      options.add("editor", to: .boolean(false), .standard("nixos.loader-editor"))
-      loader.add("systemd-boot", set: options)
-      loader.add("efi", "canTouchEfiVariables", flag: true, .standard("nixos.efi-variables"))
-      addPlace(mountPoint, to: &loader)
-    case .grub(let mountPoints):
-      options.add("enable", to: .boolean(true), firmware.origin)
-      options.add(
-        "configurationLimit", strongDefault: .integer(plan.generations.value), plan.generations.origin)
-      // disko adds the devices of the BIOS boot partitions.
-      let devices = plan.disks.filter { $0.partitions.contains { $0.type == .biosBoot } }.map(\.device)
-      if mountPoints.count > 1 {
-        addMirroredBoots(plan, to: &options)
-        addDevices(devices, to: &options)
-      } else {
-        if let mountPoint = mountPoints.first {
-          options.add("efiSupport", to: .boolean(true), standard)
-          options.add("efiInstallAsRemovable", to: .boolean(true), standard)
-          addPlace(mountPoint, to: &loader)
-        }
-        if devices.isEmpty, node.ownModules.isEmpty {
-          options.add("device", to: .literal("nodev"), standard)
-        } else {
-          addDevices(devices, to: &options)
-        }
-      }
-      loader.add("grub", set: options)
-    }
-    return loader
-  }
-
-  /// A disko file of the user's says what is where, and not what starts it. Its own module can say otherwise.
-  private func loader(_ own: OwnDisks) -> NixSet {
-    var loader = NixSet()
-    var options = NixSet()
-    let firmware = own.firmware
-    guard firmware.value != .none else {
-      loader.add("grub", "enable", flag: false, firmware.origin)
-      return loader
-    }
-    if firmware.value.hasUEFI, let place = ["/boot/efi", "/efi"].first(where: { own.mentions("\"\($0)\"") }) {
-      loader.add(
-        ["efi", "efiSysMountPoint"], to: .literal(place).asDefault,
-        own.file.origin)
-    }
-    options.add("enable", to: .boolean(true), firmware.origin)
-    options.add(
-      "configurationLimit", strongDefault: .integer(own.generations.value), own.generations.origin)
-    if firmware.value == .uefi {
-      options.add("editor", to: .boolean(false), .standard("nixos.loader-editor"))
-      loader.add("systemd-boot", set: options)
-      loader.add("efi", "canTouchEfiVariables", flag: true, .standard("nixos.efi-variables"))
-    } else {
-      if firmware.value == .both {
-        options.add("efiSupport", to: .boolean(true), firmware.origin)
-        options.add("efiInstallAsRemovable", to: .boolean(true), firmware.origin)
-      }
-      loader.add("grub", set: options)
-    }
-    return loader
-  }
-
-  private func addPlace(_ mountPoint: String, to loader: inout NixSet) {
-    guard mountPoint != "/boot" else { return }
-    loader.add(
-      ["efi", "efiSysMountPoint"], to: .literal(mountPoint), .standard("nixos.esp"))
-  }
-
-  /// A module of the user's mostly names the disk as well.
-  private func addDevices(_ devices: [Sourced<TargetPath>], to options: inout NixSet) {
-    guard !node.ownModules.isEmpty else { return }
-    let list = NixExpression.literals(devices.map(\.value.description))
-    options.add(
-      ["devices"], to: list, priority: 60,
-      because: "Replaces a plain list of yours, as NixOS refuses a disk that is named twice; mkForce wins.",
-      devices.first?.origin ?? .standard("nixos.mirrored-boots"))
-  }
-
-  /// systemd-boot knows one ESP. GRUB is written to the ESP of every disk, under the name that firmware
-  /// tries when it knows no other, so that it starts from whichever disk is left.
-  private func addMirroredBoots(_ plan: DiskPlan, to options: inout NixSet) {
-    let origin = Origin.standard("nixos.mirrored-boots")
-    options.add("efiSupport", to: .boolean(true), origin)
-    options.add("efiInstallAsRemovable", to: .boolean(true), origin)
-    let boots = plan.bootMounts.map { place in
-      var boot = NixSet()
-      boot.add("path", to: .literal(place), plan.firmware.origin)
-      boot.add("devices", to: .literals(["nodev"]), origin)
-      return NixExpression.set(boot)
-    }
-    options.add("mirroredBoots", to: .list(boots), origin)
   }
 
   private var ssh: NixSet {
@@ -271,9 +170,6 @@ struct ConfigurationModule {
       module.add(
         ["security", "sudo", "wheelNeedsPassword"], to: .boolean(false),
         node.access.admins.first?.name.origin ?? node.access.user.origin)
-    }
-    if operatorName == .root {
-      module.add("imagegen", "deploysAsRoot", flag: true, node.access.user.origin)
     }
   }
 }

@@ -29,6 +29,7 @@ struct ModuleSelection {
     let hasDataDisks = plan.map { !StorageOptions(node: node, plan: $0).dataDisks.isEmpty } ?? false
     let mayWaitForKeys = node.hasEncryptedDisks || plan?.pools.isEmpty == false
     return [
+      "boot-entries.nix": BootLoaderOptions(node: node, plan: plan).entryPosition != nil,
       "closed-ports.nix": !Firewall(node).closedPorts.isEmpty,
       "data-disks.nix": hasDataDisks,
       "deploy-access.nix": node.access.user.value == .root,

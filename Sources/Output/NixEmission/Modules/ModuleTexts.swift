@@ -10,10 +10,11 @@ public struct ModuleText: Sendable {
   public let text: String
 }
 
-/// The hand-written NixOS modules that every flake has in `modules/`.
+/// The hand-written NixOS modules that a flake may have in `modules/`.
 public enum ModuleTexts {
   /// In order of name.
   public static let all: [ModuleText] = [
+    ModuleText(name: "boot-entries.nix", text: Resource.bootEntries),
     ModuleText(name: "closed-ports.nix", text: Resource.closedPorts),
     ModuleText(name: "data-disks.nix", text: Resource.dataDisks),
     ModuleText(name: "default.nix", text: Resource.default),
@@ -40,11 +41,15 @@ public enum ModuleTexts {
 
   /// What those modules run.
   public static let programs: [ModuleText] =
-    [ModuleText(name: "await-disk.sh", text: DataDisks.script)]
-    // disk-guard.nix has its own imagegen-is, which relies on udev.
-    + DiskGuard.programs.filter { $0.name != "imagegen-is" }.map {
-      ModuleText(name: "disk-guard/\($0.name).sh", text: $0.text)
-    }
-    + [ModuleText(name: "vm-health.sh", text: ScriptProbe.script)]
-    + [ModuleText(name: "prune-links.sh", text: Resource.pruneLinks)]
+    guardPrograms + [
+      ModuleText(name: "add-boot-entries.sh", text: Resource.addBootEntries),
+      ModuleText(name: "await-disk.sh", text: DataDisks.script),
+      ModuleText(name: "prune-links.sh", text: Resource.pruneLinks),
+      ModuleText(name: "vm-health.sh", text: ScriptProbe.script),
+    ]
+
+  /// disk-guard.nix has its own imagegen-is, which relies on udev.
+  static let guardPrograms: [ModuleText] = DiskGuard.programs.filter { $0.name != "imagegen-is" }.map {
+    ModuleText(name: "disk-guard/\($0.name).sh", text: $0.text)
+  }
 }

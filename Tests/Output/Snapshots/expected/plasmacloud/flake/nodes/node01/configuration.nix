@@ -18,7 +18,8 @@
         configurationLimit = lib.mkOverride 900 5;
         editor = false;
       };
-      efi.canTouchEfiVariables = true;
+      # Wins over another module's mkDefault, and yields to a plain value of yours.
+      efi.canTouchEfiVariables = lib.mkOverride 900 false;
     };
     kernelParams = [ "console=ttyS0" ];
   };
@@ -50,7 +51,11 @@
       };
     };
   };
-  imagegen.deploysAsRoot = true;
+
+  imagegen = {
+    bootEntries = "after-network";
+    deploysAsRoot = true;
+  };
 
   environment.systemPackages = [
     pkgs.vim

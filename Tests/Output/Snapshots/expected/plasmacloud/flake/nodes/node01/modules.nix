@@ -1,5 +1,6 @@
 {
   imports = [
+    ../../modules/boot-entries.nix
     ../../modules/closed-ports.nix
     ../../modules/deploy-access.nix
     ../../modules/disk-guard.nix
