@@ -5,6 +5,7 @@
     ./closed-ports.nix
     ./data-disks.nix
     ./deploy-access.nix
+    ./disk-checks.nix
     ./disk-guard.nix
     ./disk-retry.nix
     ./disk-unlock.nix

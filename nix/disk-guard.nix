@@ -102,6 +102,18 @@ let
       fi
     '';
 
+  # The checks in disk-checks.nix fill these options.
+  installation = config.imagegen.installation or { };
+  refuseProblems = lib.optionalString (installation.problems or [ ] != [ ]) ''
+    stop ${lib.escapeShellArg (builtins.concatStringsSep "\n" installation.problems)}
+  '';
+  requireKeyFile = file: ''
+    [ -s ${file} ] || stop "the key file ${file} is missing or empty; name its secret in the profile's disk.key-files, or pass it to nixos-anywhere with --disk-encryption-keys"
+  '';
+  requireTerminal = lib.optionalString (installation.needsTerminal or false) ''
+    [ -t 0 ] || [ -n "''${IN_DISKO_TEST+set}" ] || stop "disko would ask for a passphrase, and has no terminal; give the disko file a key file, and name its secret in the profile's disk.key-files"
+  '';
+
   guard = ''
     (
     ${rule}
@@ -148,6 +160,7 @@ let
       echo "imagegen: nothing was wiped" >&2
       exit 1
     }
+    ${refuseProblems}${lib.concatStrings (map requireKeyFile installation.keyFiles or [ ])}${requireTerminal}
     # Booted by imagegen's own image, the disk is given once for each time that an operator armed the node.
     claims=$(command -v imagegen-claim || true)
     # `imagegen install` claims the disk in that image, and says so here after kexec.
@@ -270,6 +283,23 @@ in
       };
       defaultText = "what disko evaluates";
       description = "What disko creates on the disks, and what is mounted.";
+    };
+    installation = {
+      problems = lib.mkOption {
+        type = lib.types.listOf lib.types.str;
+        default = [ ];
+        description = "Why the installed system would not start. Nothing is wiped unless this is empty.";
+      };
+      keyFiles = lib.mkOption {
+        type = lib.types.listOf lib.types.str;
+        default = [ ];
+        description = "The files that must exist on the machine before anything is wiped.";
+      };
+      needsTerminal = lib.mkOption {
+        type = lib.types.bool;
+        default = false;
+        description = "Whether disko asks for a passphrase after the wipe.";
+      };
     };
     armedDevices = lib.mkOption {
       type = lib.types.nullOr (lib.types.listOf lib.types.str);

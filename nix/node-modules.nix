@@ -71,6 +71,7 @@ let
         disko
         (used [
           ./data-disks.nix
+          ./disk-checks.nix
           ./disk-guard.nix
           ./disk-retry.nix
           ./disk-unlock.nix

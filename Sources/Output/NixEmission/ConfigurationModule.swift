@@ -52,6 +52,12 @@ struct ConfigurationModule {
       set.add("bootEntries", to: .literal(position.rawValue), .standard("nixos.efi-variables"))
     }
     if node.access.user.value == .root { set.add("deploysAsRoot", flag: true, node.access.user.origin) }
+    if node.hasDiskLayout, let first = node.deliveries.first {
+      let directories = node.deliveries.map { delivery in
+        "/" + delivery.path.value.description.split(separator: "/").dropLast().joined(separator: "/")
+      }
+      set.add("secretDirectories", to: .literals(Set(directories).sorted()), first.path.origin)
+    }
     return set
   }
 

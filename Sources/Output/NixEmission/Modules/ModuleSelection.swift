@@ -33,6 +33,7 @@ struct ModuleSelection {
       "closed-ports.nix": !Firewall(node).closedPorts.isEmpty,
       "data-disks.nix": hasDataDisks,
       "deploy-access.nix": node.access.user.value == .root,
+      "disk-checks.nix": node.hasDiskLayout,
       "disk-guard.nix": node.hasDiskLayout,
       "disk-retry.nix": mayWaitForKeys,
       "disk-unlock.nix": node.disk?.unlocking != nil,

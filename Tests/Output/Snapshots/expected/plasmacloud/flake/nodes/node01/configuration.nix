@@ -55,6 +55,10 @@
   imagegen = {
     bootEntries = "after-network";
     deploysAsRoot = true;
+    secretDirectories = [
+      "/etc/nixos/secrets"
+      "/etc/ssh"
+    ];
   };
 
   environment.systemPackages = [
