@@ -10,6 +10,7 @@
     ./disk-retry.nix
     ./disk-unlock.nix
     ./disk-wait.nix
+    ./etc-conflicts.nix
     ./existing-units.nix
     ./first-boot-automation.nix
     ./stale-links.nix

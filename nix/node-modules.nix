@@ -87,6 +87,7 @@ let
       ];
       services.imports = [
         (used [
+          ./etc-conflicts.nix
           ./existing-units.nix
           ./first-boot-automation.nix
         ])

@@ -30,7 +30,7 @@ public enum NixEmission {
     contents: [TargetPath: [UInt8]] = [:],
     hardwareReport: [UInt8]? = nil, shared: SharedServices = SharedServices()
   ) -> Checked<[Artifact]> {
-    var report = checkNode(node, plan: plan, units: units)
+    var report = checkNode(node, plan: plan, units: units, contents: contents)
     if let plan { report.merge(OwnModuleCheck.report(on: node, plan: plan)) }
     var services = ServicesModule(
       node, among: fleet.map(shared.words) ?? RosterWords(), units: units, contents: contents, shared: shared,
@@ -79,7 +79,7 @@ public enum NixEmission {
     guard node.ownModules.isEmpty, !contents.values.contains(where: { $0.contains(0) }),
       units.allSatisfy(UnitOptions.canExpress)
     else { return nodeFiles(for: node, plan: plan, units: units, contents: contents).report }
-    var report = checkNode(node, plan: plan, units: units)
+    var report = checkNode(node, plan: plan, units: units, contents: contents)
     _ = Programs(of: node, &report)
     NetworkModule(node).check(&report)
     return report
@@ -134,7 +134,9 @@ public enum NixEmission {
     }
   }
 
-  private static func checkNode(_ node: Node, plan: DiskPlan?, units: [UnitFile]) -> Report {
+  private static func checkNode(
+    _ node: Node, plan: DiskPlan?, units: [UnitFile], contents: [TargetPath: [UInt8]]
+  ) -> Report {
     var report = Report()
     let name = node.name
     let (user, admins) = (node.access.user.value, node.access.admins)
@@ -153,6 +155,7 @@ public enum NixEmission {
     report.merge(OwnDiskCheck.report(on: node, plan: plan))
     report.merge(InterpreterCheck.report(on: node))
     report.merge(ProgramPathCheck.report(on: node, units: units))
+    report.merge(SystemPathCheck(node: node, units: units, contents: contents).report)
     return report
   }
 

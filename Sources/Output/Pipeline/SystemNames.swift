@@ -1,5 +1,6 @@
 internal import Diagnostics
 internal import FleetModel
+internal import NixEmission
 internal import NodeUnits
 internal import SystemdUnits
 internal import UnitGraphs
@@ -13,11 +14,6 @@ enum SystemNames {
     "sshd.service",
   ]
 
-  /// What the modules of every NixOS node write. Files that no system leaves to a service are in `ReservedPath`.
-  private static let nixosFiles: Set = [
-    "/etc/bashrc", "/etc/login.defs", "/etc/nix/nix.conf", "/etc/profile", "/etc/protocols", "/etc/services",
-    "/etc/shells", "/etc/ssh/ssh_config", "/etc/ssh/sshd_config", "/etc/ssl/certs/ca-certificates.crt",
-  ]
   private static let nixosAccounts: Set = ["messagebus", "nobody", "nscd", "sshd"]
   /// Accounts of base-passwd and openssh-server, whose shell is nologin.
   private static let debianAccounts: Set = [
@@ -29,11 +25,15 @@ enum SystemNames {
     var report = unitNames(of: node)
     let name = node.name.value.description
     for service in node.services where node.target.isNixOS {
-      for path in service.files.map(\.path) where nixosFiles.contains(path.value.description) {
+      for path in service.files.map(\.path) {
+        guard let systemPath = SystemPath.containing(path.value.description), systemPath.kind == .reserved
+        else {
+          continue
+        }
         report.add(
           Diagnostic(
             PipelineRules.takenBySystem, "NixOS writes \(path.value) itself", at: path.span,
-            help: "use another path, or set the file's options in a module of your own (`nix`)", node: name))
+            help: systemPath.advice, node: name))
       }
     }
     let user = node.access.user

@@ -38,6 +38,8 @@ struct ModuleSelection {
       "disk-retry.nix": mayWaitForKeys,
       "disk-unlock.nix": node.disk?.unlocking != nil,
       "disk-wait.nix": mayWaitForKeys,
+      // `check` knows the conflicts with a system that has no further modules.
+      "etc-conflicts.nix": !node.ownModules.isEmpty && node.services.contains { !$0.files.isEmpty },
       "existing-units.nix": node.services.contains { $0.existingUnit != nil },
       "first-boot-automation.nix": hasFirstBootSteps,
       // A node without programs may still have the links of its last one.

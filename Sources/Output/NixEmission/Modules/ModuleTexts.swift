@@ -29,6 +29,7 @@ public enum ModuleTexts {
     ModuleText(name: "disk-retry.nix", text: Resource.diskRetry),
     ModuleText(name: "disk-unlock.nix", text: Resource.diskUnlock),
     ModuleText(name: "disk-wait.nix", text: Resource.diskWait),
+    ModuleText(name: "etc-conflicts.nix", text: Resource.etcConflicts),
     ModuleText(name: "existing-units.nix", text: Resource.existingUnits),
     ModuleText(name: "first-boot-automation.nix", text: Resource.firstBootAutomation),
     ModuleText(name: "netboot-base.nix", text: Resource.netbootBase),
