@@ -229,7 +229,10 @@ let package = Package(
       resources: true),
     module(
       "Output/BootImages",
-      ["Archives", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "NetbootEmission"]),
+      [
+        "Archives", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "NetbootEmission",
+        "NixOSAnywhere",
+      ]),
     module(
       "Output/NodeFiles",
       [

@@ -12,27 +12,15 @@
 let
   cfg = config.services.first-boot-automation;
 
-  switch =
-    step:
-    lib.mkOption {
-      type = lib.types.bool;
-      default = true;
-      description = "Whether ${step}.service runs, where the node has it.";
-    };
-
-  switches = {
-    chainfire-cluster-join = cfg.enableChainfire;
-    flaredb-cluster-join = cfg.enableFlareDB;
-    iam-initial-setup = cfg.enableIAM;
-    cluster-health-check = cfg.enableHealthCheck;
-  };
-
-  steps = lib.filterAttrs (name: _: switches.${name} or true) cfg.steps;
+  skipped = cfg.skippedSteps ++ lib.optional (!cfg.enableHealthCheck) "cluster-health-check";
+  steps = removeAttrs cfg.steps skipped;
   missing = map (name: "${name}.service") (
     lib.subtractLists (lib.attrNames steps) (lib.attrNames cfg.steps)
   );
 in
 {
+  imports = builtins.filter builtins.pathExists [ ./step-switches.nix ];
+
   options.services.first-boot-automation = {
     enable = lib.mkEnableOption "the steps of the first boot";
 
@@ -59,10 +47,17 @@ in
       description = "The steps' units, by name, as options of `systemd.services`.";
     };
 
-    enableChainfire = switch "chainfire-cluster-join";
-    enableFlareDB = switch "flaredb-cluster-join";
-    enableIAM = switch "iam-initial-setup";
-    enableHealthCheck = switch "cluster-health-check";
+    skippedSteps = lib.mkOption {
+      type = lib.types.listOf lib.types.str;
+      default = [ ];
+      description = "The names of the steps that do not run.";
+    };
+
+    enableHealthCheck = lib.mkOption {
+      type = lib.types.bool;
+      default = true;
+      description = "Whether cluster-health-check.service runs, where the node has it.";
+    };
   };
 
   config = lib.mkIf cfg.enable {

@@ -10,6 +10,18 @@ let
     ];
   };
 
+  # An installer needs only ssh. Those of nixos-images set a host name, or restore the addresses of a VLAN on its card.
+  inInstaller =
+    node:
+    { config, lib, ... }:
+    {
+      config = lib.mkIf (config.system.nixos.variant_id == "installer") {
+        networking.firewall.enable = lib.mkForce false;
+        networking.hostName = lib.mkOverride 90 node.hostName;
+        systemd.services.restore-network.enable = false;
+      };
+    };
+
   isIn =
     directory: file:
     let
@@ -84,6 +96,7 @@ let
       network.imports = [
         (used [ ./closed-ports.nix ])
         (load "network.nix")
+        (inInstaller node)
       ];
       services.imports = [
         (used [

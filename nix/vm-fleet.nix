@@ -52,25 +52,32 @@ let
         install -D -m ${file.mode} ${secrets}/${name}${lib.escapeShellArg file.path} ${lib.escapeShellArg file.path}
       '';
       isBond = _: one: one.netdevConfig.Kind == "bond";
+      # A node has only the options of the modules that it uses.
+      override =
+        path: value:
+        { options, ... }:
+        {
+          config = lib.optionalAttrs (lib.hasAttrByPath path options) (
+            lib.setAttrByPath path (lib.mkVMOverride value)
+          );
+        };
     in
     {
       imports = [
         self.nixosModules.${name}
         ./vm-guest.nix
-        # These declare options that are set below, and the node may not use them.
-        ./data-disks.nix
-        ./disk-guard.nix
-        ./first-boot-automation.nix
-      ];
+        # The machine has the framework's disk. vm-install.nix tries the layout.
+        (override [ "disko" "enableConfig" ] false)
+        (override [ "imagegen" "diskFirmware" ] null)
+        (override [ "imagegen" "dataDisks" "mounts" ] { })
+      ]
+      # That step asks every service of the node.
+      ++ lib.optional (off != { }) (override [ "services" "first-boot-automation" "enableHealthCheck" ] false);
       _module.args.node = fleet.nodes.${name};
       # The driver makes a Python variable of this, and a node may be called `log` or `global`.
       system.name = lib.mkVMOverride "vm-${name}";
       environment.systemPackages = [ ready ];
 
-      # The machine has the framework's disk. vm-install.nix tries the layout.
-      disko.enableConfig = lib.mkVMOverride false;
-      imagegen.diskFirmware = lib.mkVMOverride null;
-      imagegen.dataDisks.mounts = lib.mkVMOverride { };
       services.btrfs.autoScrub.enable = lib.mkVMOverride false;
 
       virtualisation = {
@@ -90,8 +97,6 @@ let
       networking.hosts = lib.mkMerge (lib.mapAttrsToList (_: one: one.dns) nodes);
 
       boot.kernelParams = map (unit: "systemd.mask=${unit}") masked;
-      # That step asks every service of the node.
-      services.first-boot-automation.enableHealthCheck = lib.mkIf (off != { }) (lib.mkVMOverride false);
 
       # As `--extra-files` leaves them: root's, and there before the accounts. Scripts run in order of name.
       system.activationScripts."0-imagegen-test" = lib.stringAfter [ "specialfs" ] (

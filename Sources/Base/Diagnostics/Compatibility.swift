@@ -58,6 +58,7 @@ extension Compatibility {
     case unrestrictedContainerHost
     case dataOfOptionalDependencies
     case passwordsInAllURLs
+    case onlyUsedFlakeModules
   }
 
   /// A row of the table that `imagegen explain fleet.imagegen` prints.
@@ -241,6 +242,12 @@ extension Compatibility.Change {
         situation: "A text has several URLs, and a password in one after the first (FL041, FL042)",
         before: "warning",
         after: "error")
+    case .onlyUsedFlakeModules:
+      .init(
+        since: "0.6.0",
+        situation: "The files in a generated flake's `modules` directory",
+        before: "all of imagegen's",
+        after: "those that its nodes use")
     }
   }
 }

@@ -6,7 +6,4 @@ extension Architecture {
     case .aarch64: "netboot-installer-aarch64"
     }
   }
-
-  /// The attribute of a generated flake that holds the kernel and the other parts of that installer.
-  public var installerBuildAttribute: String { "nixosConfigurations.\(installerName).config.system.build" }
 }

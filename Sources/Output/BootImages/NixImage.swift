@@ -47,7 +47,7 @@ struct NixImage {
     guard node.target.isNixOS else {
       return "build kernel, netbootRamdisk and netbootIpxeScript of the same system into it"
     }
-    let attribute = node.target.architecture.value.installerBuildAttribute + ".netbootImage"
+    let attribute = node.installerBuildAttribute + ".netbootImage"
     return "run `\(imagegen: .build, node.identity, "--out", "out")`, and then "
       + "`nix build \(shellWord("path:out/\(node.fleet)/flake#\(attribute)")) --out-link \(shellWord(directory))`"
   }

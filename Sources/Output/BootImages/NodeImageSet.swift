@@ -207,6 +207,7 @@ public struct NodeImageSet: Sendable {
         }
         return nil
       }
+      for node in nodes { report.merge(image.report(on: node, directory: folder)) }
       return NodeImage(
         kernel: put(image.kernel.name, image.kernel.bytes),
         initrds: [("initrd", put("initrd", image.initrd))],

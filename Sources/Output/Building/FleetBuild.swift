@@ -167,6 +167,7 @@ public struct FleetBuild {
               outcome.installCommands.append(command)
             }
             gathering.add(node)
+            gathering.add(built.moduleUsage)
             gathering.add(resultsOf: node.name.value, findings: built.findings)
           }
         case .failure(let error): failure = failure ?? error
@@ -231,6 +232,9 @@ public struct FleetBuild {
           gathering.add(resultsOf: name, findings: try stage.former("\(name)/report/findings.json"))
           if inputs.withholdsSecrets { try withdrawSecrets(of: name, in: stage) }
         }
+      }
+      if hasFlakeFolder {
+        gathering.add(try ModuleUsage(of: name) { path throws(PublishingError) in try stage.former(path) })
       }
       report.merge(gathering.addUnbuiltNode(name, isInFlake: hasFlakeFolder, in: part.context))
     }

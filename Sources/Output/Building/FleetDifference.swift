@@ -58,6 +58,7 @@ public struct FleetDifference {
       report.merge(built.report)
       guard let products = built.value else { continue }
       gathering.add(products.node)
+      gathering.add(ModuleUsage(of: name, in: products.flake))
       let own: [Artifact] = services.take(from: products.flake, of: name.description)
       nodes.append((try changes(products), products.node.target.isNixOS ? products.node : nil, own))
     }
@@ -170,6 +171,7 @@ public struct FleetDifference {
     for name in part.context.fleet.roster.map(\.name.value) where !chosen.contains(name) {
       guard (try? HostFile.status("\(former)/flake/nodes/\(name)")?.kind) == .directory else { continue }
       _ = gathering.addUnbuiltNode(name, isInFlake: true, in: part.context)
+      gathering.add(try ModuleUsage(of: name, read: formerBytes))
     }
     let programs = try gathering.installedPrograms()
     let files = gathering.flake(for: part.context.fleet, programs: programs).value ?? []

@@ -22,6 +22,7 @@ struct NodeJob: Sendable {
     var secrets = SecretOmissions()
     var lastCopies = LastCopies()
     var bootImages: BootImageSummary = .init()
+    var moduleUsage: ModuleUsage = .init()
   }
 
   let inputs: BuildInputs
@@ -65,6 +66,7 @@ struct NodeJob: Sendable {
       var outcome = Outcome(
         report: report, node: products.node, flake: flake.files)
       outcome.findings = products.findings
+      outcome.moduleUsage = ModuleUsage(of: name, in: products.flake)
       outcome.secrets = SecretOmissions(secrets, of: context.fleet)
       outcome.bootImages = BootImageSummary(
         of: products.node, tree: tree, previous: inputs.previousBootImages)

@@ -24,7 +24,7 @@ public struct ImageReferences: Sendable {
 
   /// Returns the file's contents. For a NixOS node, they also name the parts of the flake's own installer.
   static func bytes(of image: StaticImage, for node: Node) -> [UInt8] {
-    let build = node.target.isNixOS ? node.target.architecture.value.installerBuildAttribute : nil
+    let build = node.target.isNixOS ? node.installerBuildAttribute : nil
     var members: [JSONValue.Member] = [
       .init("version", .integer(1)),
       .init("kernel", reference(to: image.kernel, builtBy: build)),

@@ -170,10 +170,22 @@ public enum NetbootRules {
     example: "imagegen publish node01 --to pxe  # after a change of its ssh keys",
     instead: "imagegen publish node01 --to pxe --uki --sign-key db.key --sign-cert db.crt")
 
+  public static let otherInstaller: Rule = .init(
+    "NB060", "installer-of-other-nodes", .warning,
+    finds:
+      "A NixOS netboot image that is not the node's own, although the node needs a VLAN, a bond, a bridge or firmware.",
+    why:
+      "The flake's common installer has only DHCP on single cards, and no firmware. ssh would never reach it.",
+    example:
+      "nix build 'path:out/rack/flake#nixosConfigurations.netboot-installer.config.system.build.netbootImage'",
+    instead:
+      "nix build 'path:out/rack/flake#nixosConfigurations.node01-installer.config.system.build.netbootImage'",
+    ignoreWhen: "You have built an installer of your own that has the node's network and firmware.")
+
   /// All of them, in order of code.
   public static let all = [
     noAddress, commandLineLength, commandLineWord, reservedWord, diskSerial, driverMissing, initMissing,
     architecture, imageNotWhole, signedChain, noBootAddress, firmwareMissing, memory,
-    taggedBoot, installRefused, installFailed, imageRemoved, outdatedImage,
+    taggedBoot, installRefused, installFailed, imageRemoved, outdatedImage, otherInstaller,
   ]
 }

@@ -11,13 +11,18 @@ struct FlakeFile {
   private let inputs: FlakeInputs
   private let hasPackages: Bool
   private let architectures: Set<Architecture>
+  private let hasNodeInstallers: Bool
   private let origin = Origin.standard("nix.flake")
 
-  init(_ fleet: Fleet, inputs: FlakeInputs, hasPackages: Bool, architectures: Set<Architecture>) {
+  init(
+    _ fleet: Fleet, inputs: FlakeInputs, hasPackages: Bool, architectures: Set<Architecture>,
+    hasNodeInstallers: Bool
+  ) {
     self.fleet = fleet
     self.inputs = inputs
     self.hasPackages = hasPackages
     self.architectures = architectures
+    self.hasNodeInstallers = hasNodeInstallers
   }
 
   /// Names of nodes that the flake uses for something else.
@@ -49,6 +54,24 @@ struct FlakeFile {
     }
   }
 
+  /// Reports the nodes whose own installer has the name of another system, which takes precedence.
+  static func report(onInstallersOf nodes: Set<Name>, among roster: [NodeEntry]) -> Report {
+    var report = Report()
+    guard !nodes.isEmpty else { return report }
+    let takenNames = Set(roster.map(\.name.value.description) + [installer])
+    for entry in roster where nodes.contains(entry.name.value) {
+      let name = entry.name.value.description
+      guard takenNames.contains(name + "-installer") else { continue }
+      report.add(
+        Diagnostic(
+          .reservedNodeName,
+          "\(name) gets no installer of its own, because \(name)-installer is another system",
+          at: entry.name.span, help: "rename the node if you need that installer", severity: .warning,
+          node: name))
+    }
+    return report
+  }
+
   var expression: NixExpression {
     var flake = NixSet()
     flake.add(
@@ -68,6 +91,9 @@ struct FlakeFile {
       "forSystems", to: .apply(.reference("lib", "genAttrs"), [.reference("fleet", "systems")]), origin)
     local.add("node", to: node, origin, startsGroup: true)
     local.add("installer", to: installer, origin, startsGroup: true)
+    if hasNodeInstallers {
+      local.add("nodeInstallers", to: imported("./modules/node-installers.nix"), origin, startsGroup: true)
+    }
     if hasPackages {
       local.add("package", to: self.package, origin, startsGroup: true)
       local.add("packagesOf", to: packagesOf, origin, startsGroup: true)
@@ -87,7 +113,10 @@ struct FlakeFile {
     var result = NixSet()
     let nodes = NixExpression.apply(
       .reference("builtins", "mapAttrs"), [.name("node"), .reference("fleet", "nodes")])
-    result.add("nixosConfigurations", to: .update(nodes, .set(installers)), origin)
+    let systems = NixExpression.update(nodes, .set(installers))
+    result.add(
+      "nixosConfigurations", to: hasNodeInstallers ? .update(.name("nodeInstallers"), systems) : systems,
+      origin)
     result.add("nixosModules", to: imported("./modules/node-modules.nix"), origin, startsGroup: true)
     if hasPackages { result.add(["lib", "packageWith"], to: packageWith, origin, startsGroup: true) }
     result.add("packages", to: .apply(.name("forSystems"), [packages]), origin, startsGroup: true)

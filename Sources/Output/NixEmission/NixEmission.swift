@@ -1,8 +1,8 @@
 public import Artifacts
 public import Diagnostics
 public import DiskPlanning
-public import FleetModel
 internal import Encodings
+public import FleetModel
 public import SystemdUnits
 
 /// NixOS views of the model: the fleet's flake, its nodes' modules, and how nixos-anywhere is called.
@@ -62,6 +62,14 @@ public enum NixEmission {
     }
     report.merge(OwnModuleCheck.report(on: node, beside: files, values: services.values))
     files += ownFiles(of: node, in: folder)
+    // The installer is another system, so the check above must not compare it with the user's modules.
+    if node.hasOwnInstaller,
+      let installer = file(
+        InstallerModule(node: node).expression, at: folder + InstallerModule.fileName, node.name.origin,
+        &report)
+    {
+      files.append(installer)
+    }
     if let found = node.hardware, let hardwareReport,
       let path = ArtifactPath(folder + HardwareModule.reportName)
     {
@@ -95,6 +103,7 @@ public enum NixEmission {
     guard !nodes.isEmpty else { return Checked([]) }
     var report = Report()
     FlakeFile.checkNames(fleet.roster, &report)
+    report.merge(FlakeFile.report(onInstallersOf: nodes.moduleUsage.nodesWithInstaller, among: fleet.roster))
     let inputs = FlakeInputs(fleet, nodes: nodes, &report)
     let packages = FlakePackages(nodes, compatibility: fleet.compatibility, onNodePrograms: programs, &report)
     for architecture in nodes.architecturesWithSteps {
@@ -105,12 +114,14 @@ public enum NixEmission {
           .noOnNodeProgram, "first-boot steps cannot run: " + reason, at: fleet.name.span, help: help,
           severity: architecture == .x86_64 ? nil : .warning))
     }
-    var files = (ModuleTexts.all + ModuleTexts.programs).compactMap { module in
+    let modules = FlakeModules(fleet: fleet, usage: nodes.moduleUsage, hasPackages: !packages.names.isEmpty)
+    var files = modules.files.compactMap { module in
       bytes(Array(module.text.utf8), at: "flake/modules/" + module.name, .nix, .standard("nix.modules"))
     }
     let flake = FlakeFile(
       fleet, inputs: inputs, hasPackages: !packages.names.isEmpty,
-      architectures: Set(nodes.architectures.values))
+      architectures: Set(nodes.architectures.values),
+      hasNodeInstallers: !nodes.moduleUsage.nodesWithInstaller.isEmpty)
     files += [file(flake.expression, at: "flake/flake.nix", fleet.name.origin, &report)].compactMap { $0 }
     let data = FleetData(fleet, nodes: nodes, packages: packages).bytes
     files += [bytes(data, at: "flake/fleet.json", .configuration, fleet.name.origin)].compactMap { $0 }
@@ -151,7 +162,7 @@ public enum NixEmission {
     }
     report.merge(HardwareCheck.report(on: node))
     report.merge(InstallCheck.report(on: node))
-    report.merge(KexecNetworkCheck.report(on: node))
+    report.merge(KexecCheck.report(on: node))
     report.merge(OwnDiskCheck.report(on: node, plan: plan))
     report.merge(InterpreterCheck.report(on: node))
     report.merge(ProgramPathCheck.report(on: node, units: units))

@@ -17,6 +17,8 @@ public struct NixNodes: Sendable {
   private(set) var stateVersions: [NixOSRelease: Sourced<String>] = [:]
   /// What modules can learn about each node's services.
   private(set) var facts: [Name: NodeFacts] = [:]
+  /// The hand-written modules that the nodes' files refer to.
+  public var moduleUsage: ModuleUsage = .init()
   /// Nodes with equal facts share their memory.
   private var distinctFacts: Set<NodeFacts> = []
   private var found: [ProgramKey: Program] = [:]
@@ -30,6 +32,7 @@ public struct NixNodes: Sendable {
     let architecture = node.target.architecture.value
     architectures[node.name.value] = architecture
     facts[node.name.value] = distinctFacts.insert(NodeFacts(of: node)).memberAfterInsert
+    if node.hasOwnInstaller { moduleUsage.nodesWithInstaller.insert(node.name.value) }
     keys.formUnion(node.access.allKeys.map(\.value))
     if Self.hasSteps(node), onNodePrograms[architecture] == nil {
       onNodePrograms[architecture] = node.firstBoot.executable.map(\.lastComponent)

@@ -14,7 +14,7 @@ public enum NixRules {
     .programOutsideStore, .recordsInMemory,
     .shallowLock, .outdatedLock, .damagedLock, .idleFollows, .privateInput, .unsupportedRelease,
     .taskWithoutProgram, .noBootLoader, .scriptWithoutInterpreter, .networkLostAfterKexec,
-    .fileBreaksSystem, .unreadFile,
+    .firmwareLostAfterKexec, .fileBreaksSystem, .unreadFile,
   ]
 }
 

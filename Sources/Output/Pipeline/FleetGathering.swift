@@ -31,6 +31,9 @@ public struct FleetGathering: Sendable {
     if rows.contains(node.name.value) { listed.append(node) }
   }
 
+  /// Notes which hand-written modules a node's files in the flake refer to.
+  public mutating func add(_ usage: ModuleUsage) { nix.moduleUsage.formUnion(usage) }
+
   /// Notes that the results have a node.
   ///
   /// - Parameter findings: `report/findings.json`; `nil` for a node without a page.

@@ -37,7 +37,7 @@ public struct BootImageSummary: Sendable {
     }
     unsupported = [name]
     if node.target.isNixOS {
-      imageAttribute = node.target.architecture.value.installerBuildAttribute + ".netbootImage"
+      imageAttribute = node.installerBuildAttribute + ".netbootImage"
     }
   }
 

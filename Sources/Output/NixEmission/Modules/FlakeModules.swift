@@ -1,0 +1,44 @@
+internal import Diagnostics
+internal import FleetModel
+
+/// Chooses the hand-written files for a flake's `modules` directory.
+struct FlakeModules {
+  /// Every flake offers its nodes as modules, the common installer, and the tests in virtual machines.
+  private static let common: [String] = [
+    "netboot-base.nix", "node-modules.nix", "stale-links.nix", "vm-choice.nix", "vm-fleet.nix",
+    "vm-guest.nix",
+    "vm-health.sh", "vm-install.nix", "vm-secrets.nix", "vm-tests.nix",
+  ]
+  /// The files that each module reads.
+  private static let dependencies: [String: [String]] = [
+    "boot-entries.nix": ["add-boot-entries.sh"],
+    "data-disks.nix": ["await-disk.sh"],
+    "disk-checks.nix": ["disk-boot.nix", "disk-contents.nix", "disk-keys.nix", "disk-memory.nix"],
+    "disk-guard.nix": ["disk-plan.nix"] + ModuleTexts.guardPrograms.map(\.name),
+    "stale-links.nix": ["prune-links.sh"],
+  ]
+  /// The services whose first-boot steps have an option in `step-switches.nix`.
+  private static let servicesWithSwitch: Set<String> = ["chainfire", "flaredb", "iam"]
+
+  let fleet: Fleet
+  let usage: ModuleUsage
+  let hasPackages: Bool
+
+  var files: [ModuleText] {
+    let all = ModuleTexts.all + ModuleTexts.programs
+    guard fleet.compatibility.includes(.onlyUsedFlakeModules) else { return all }
+    let names = usedNames
+    return all.filter { names.contains($0.name) }
+  }
+
+  private var usedNames: Set<String> {
+    var names = usage.importedModules.union(Self.common)
+    if hasPackages { names.insert("package.nix") }
+    if !usage.nodesWithInstaller.isEmpty { names.insert("node-installers.nix") }
+    let hasSwitchedStep = fleet.roster.contains { node in
+      node.services.contains { Self.servicesWithSwitch.contains($0.description) }
+    }
+    if hasSwitchedStep, names.contains("first-boot-automation.nix") { names.insert("step-switches.nix") }
+    return names.union(names.flatMap { Self.dependencies[$0] ?? [] })
+  }
+}
