@@ -281,7 +281,7 @@ def installer(evaluated_path, flake, toplevels):
     if evaluated["variant"] != "installer":
         said.append(f"VARIANT_ID is {evaluated['variant']}")
     # tar and setsid are in gnutar and util-linux.
-    for name in ("cpio", "gnutar", "util-linux", "nixos-install.sh", "openssh"):
+    for name in ("cpio", "gnutar", "util-linux", "nixos-install", "openssh"):
         if name not in evaluated["packages"]:
             said.append(f"it has no {name}")
     if evaluated["users"]["root"]["keys"] != fleet["authorizedKeys"] or not fleet["authorizedKeys"]:

@@ -1,26 +1,14 @@
-# One configuration as NixOS and disko see it, as plain data.
-#
-#   nixpkgs, disko   folders; nixpkgs has nixos/ and lib/
-#   words            a JSON list of the words in both
-#   flake, node      what is asked for: a folder with flake.nix, and a name of nixosConfigurations
-#   modules          or, without a flake: a function of lib and disko's module to a list of modules
-{
-  nixpkgs,
-  disko,
-  words,
-  flake ? null,
-  node ? null,
-  modules ? null,
-}@given:
+# One NixOS configuration as NixOS and disko see it, as plain data.
+evaluated:
 let
-  inherit (import ./outputs.nix given) diskoModule lib outputs;
-  plain = builtins.unsafeDiscardStringContext;
-  evaluated =
-    if flake != null then
-      outputs.nixosConfigurations.${node}
-    else
-      lib.nixosSystem { modules = modules { inherit lib diskoModule; }; };
   inherit (evaluated) config;
+  inherit (evaluated.pkgs) lib;
+  plain = builtins.unsafeDiscardStringContext;
+  # The derivations of disko's scripts hide their texts, so these come from a writer that only returns the text.
+  textsOfDisko = config.disko.devices._scripts {
+    pkgs = lib.recursiveUpdate evaluated.pkgs { writers.makeScriptWriter = _: _: text: text; };
+    checked = false;
+  };
 
   scripts = [
     "destroyScript"
@@ -28,6 +16,12 @@ let
     "formatScript"
     "mountScript"
   ];
+  images = [
+    "kexecInstallerTarball"
+    "kexecTree"
+    "netbootImage"
+  ];
+  hasDisks = config.disko.devices.disk or { } != { };
   fileSystem = one: {
     inherit (one) device fsType options;
   };
@@ -35,9 +29,9 @@ in
 {
   failed = map (one: plain one.message) (builtins.filter (one: !one.assertion) config.assertions);
   warnings = map plain config.warnings;
-  toplevel = plain config.system.build.toplevel.outPath;
+  toplevel = plain config.system.build.toplevel.drvPath;
   fileSystems = lib.mapAttrs (_: fileSystem) config.fileSystems;
-  fstab = plain (config.environment.etc.fstab.text or config.environment.etc.fstab.source.text);
+  fstab = plain config.environment.etc.fstab.text;
   swapDevices = map (one: {
     inherit (one) device priority options;
     encrypted = one.randomEncryption.enable;
@@ -85,32 +79,20 @@ in
     text = plain one.text;
     inherit (one) wantedBy requiredBy;
   }) (lib.filterAttrs (_: one: one.enable && one.text != null) config.systemd.units);
-}
-// lib.optionalAttrs (node == "netboot-installer") {
   networkManagers = builtins.filter (name: config.systemd.units."${name}.service".enable or false) [
     "NetworkManager"
     "dhcpcd"
     "systemd-networkd"
   ];
-  # What others are told to build: once for a fleet, since it is all nodes.
-  outputs = {
-    checks = lib.mapAttrs (_: lib.mapAttrs (_: one: plain one.outPath)) outputs.checks;
-    jobs = lib.mapAttrs (_: lib.mapAttrs (_: one: plain one.outPath)) outputs.hydraJobs.checks;
-    installer = lib.mapAttrs (_: one: lib.isDerivation one) outputs.hydraJobs.installer;
-    packages = lib.mapAttrs (_: builtins.attrNames) (outputs.hydraJobs.packages or { });
-    formatters = lib.mapAttrs (_: lib.getName) outputs.formatter;
-  };
+  # The scripts and images that an installation builds besides the system.
+  derivations = lib.mapAttrs (_: one: plain one.drvPath) (
+    lib.getAttrs (builtins.filter (name: config.system.build ? ${name}) images) config.system.build
+    // lib.optionalAttrs hasDisks (lib.getAttrs scripts config.system.build)
+  );
 }
-// lib.optionalAttrs (config ? disko) {
+// lib.optionalAttrs hasDisks {
   diskPlan = config.imagegen.diskPlan or null;
-  scripts = lib.genAttrs scripts (name: plain config.system.build.${name}.text);
+  scripts = lib.genAttrs scripts (name: plain (config.system.build.${name}.text or textsOfDisko.${name}));
   # The guard's script names disko's own; this is that one's text.
-  format =
-    let
-      own = config.disko.devices._scripts {
-        pkgs = evaluated.pkgs;
-        checked = false;
-      };
-    in
-    plain own.diskoScript.text;
+  format = plain textsOfDisko.diskoScript;
 }

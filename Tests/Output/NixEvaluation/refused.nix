@@ -1,18 +1,18 @@
 # A case of the table of wrong configurations, in disko's and NixOS's own words.
 #
+# The first arguments are the flakes of both.
+#
 #   disks    a file: a function of the vocabulary below to disko.devices
 #   module   a file: a function of it to a module
 #   only     "disko": its types and scripts alone; "nixos": the whole system with it
+{ nixpkgs, disko }:
 {
-  nixpkgs,
-  disko,
-  words,
   disks ? null,
   module ? null,
   only,
 }:
 let
-  lib = import (nixpkgs + "/lib");
+  inherit (nixpkgs) lib;
   fs = format: mountpoint: {
     type = "filesystem";
     inherit format mountpoint;
@@ -86,45 +86,37 @@ let
   };
   devices = import disks vocabulary;
 
-  alone =
-    (import (disko + "/lib") { inherit lib; }).lib or (import (disko + "/lib") { inherit lib; });
   typed =
     (lib.evalModules {
       modules = [
         {
-          options.devices = lib.mkOption { type = alone.toplevel; };
+          options.devices = lib.mkOption { type = disko.lib.toplevel; };
           config.devices = devices;
         }
       ];
     }).config.devices;
 
-  system = import ./evaluate.nix {
-    inherit nixpkgs disko words;
-    modules =
-      { diskoModule, ... }:
-      [
-        diskoModule
+  plainLayout.disk.main = vocabulary.one {
+    inherit (vocabulary) esp;
+    root = vocabulary.all (vocabulary.ext4 "/");
+  };
+  system = import ./evaluate.nix (
+    lib.nixosSystem {
+      modules = [
+        disko.nixosModules.disko
         {
-          nixpkgs.hostPlatform = "x86_64-linux";
+          # All cases share one package set, and have no manual, which saves half of the time.
+          nixpkgs.pkgs = nixpkgs.legacyPackages.x86_64-linux;
+          documentation.enable = false;
           system.stateVersion = "24.11";
           boot.loader.systemd-boot.enable = true;
           networking.hostId = lib.mkDefault "a1b2c3d4";
+          disko.devices = if disks != null then devices else plainLayout;
         }
         (if module == null then { } else import module vocabulary)
-        {
-          disko.devices =
-            if disks != null then
-              devices
-            else
-              {
-                disk.main = vocabulary.one {
-                  inherit (vocabulary) esp;
-                  root = vocabulary.all (vocabulary.ext4 "/");
-                };
-              };
-        }
       ];
-  };
+    }
+  );
 in
 if only == "disko" then
   builtins.deepSeq [
@@ -137,7 +129,7 @@ else
     system.units
     system.etc
     system.fileSystems
-    system.scripts
+    system.derivations
     system.firewall
     system.users
   ] (if system.failed == [ ] then "accepts" else "refuses")

@@ -64,7 +64,7 @@ def record(folder, tables):
                 rf"\1disko {columns['disko']}\nnixos {columns['nixos']}", text, flags=re.M)
         with open(table, "w") as file:
             file.write(text)
-    return False
+    return True
 
 
 if __name__ == "__main__":

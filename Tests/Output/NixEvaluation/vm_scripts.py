@@ -1,28 +1,30 @@
-"""vm_scripts.py RESULTS NIXOS-LIB BIN: gives the scripts in vm-test.nix's results to ty and ruff, as NixOS's driver does."""
+"""Gives the scripts of tests in virtual machines to ty and ruff, as NixOS does when it builds their drivers."""
 
-import json
 import re
 import subprocess
-import sys
+import tempfile
 from pathlib import Path
 
-results, library, programs = (Path(word).absolute() for word in sys.argv[1:])
-hints = (library / "test-script-prepend.py").read_text()
-tests = {path.stem: json.loads(path.read_text()) for path in results.glob("*.json")}
-for fleet, node in ("plasmacloud", "node01"), ("shop", "web01"), ("own-file", "node01"):
-    for name in "vm_fleet", f"vm_install_{node}":
-        assert f"{fleet}-x86_64-linux.{name}" in tests, f"{fleet} lacks {name}"
+ROOT = Path(__file__).resolve().parents[3]
+LINTERS = ROOT / ".build/vm-linters"
 
-for name, test in tests.items():
-    typed = hints + "".join(f"{machine.replace('-', '_')}: Machine\n" for machine in test["machines"])
-    (results / (re.sub(r"\W", "_", name) + ".py")).write_text(
-        "from typing import cast\n" + re.sub(r"(?m)^\w+: (.*)", r"\g<0> = cast(\1, None)", typed) + test["script"])
-    plain = results / f"{name}.script"
-    plain.write_text(test["script"])
-    symbols = json.dumps(re.findall(r"(?m)^(\w+): ", typed))
-    subprocess.run([programs / "ruff", "check", "--quiet", "--isolated", "--no-cache", "--select", "F", "--config", f"builtins = {symbols}",
-                    plain], check=True)
+
+def find_errors(test, nixpkgs):
+    """Returns what is wrong with a result of vm-test.nix, or an empty text."""
+    subprocess.run(["flock", f"{LINTERS}.lock", ROOT / "scripts/lib/python-tools", LINTERS, "ty==1.5.0", "ruff==0.17.8"], check=True)
+    library = nixpkgs / "nixos/lib"
+    declarations = re.findall(r'echo "([^"]*)" >> testScriptWithTypes', test["driverCommands"])
+    if not declarations:
+        return "the driver of this NixOS declares its machines in a way that vm_scripts.py does not know"
     # disko does not assemble an array again once it has stopped it.
-    assert "disko-unmount" not in test["script"], f"{name} unmounts its disks"
-subprocess.run([programs / "ty", "check", "--extra-search-path", library / "test-driver"], cwd=results, check=True)
-print("figure: tests-in-virtual-machines", len(tests))
+    errors = "the test unmounts its disks\n" if "disko-unmount" in test["script"] else ""
+    with tempfile.TemporaryDirectory() as directory:
+        parts = [(library / "test-script-prepend.py").read_text(), *declarations, test["script"]]
+        Path(directory, "script.py").write_text("\n".join(parts))
+        for program, *options in (["ty", "check", "--extra-search-path", library / "test-driver/src"],
+                                  ["ruff", "check", "--isolated", "--no-cache", "--select", "F"]):
+            result = subprocess.run([LINTERS / "bin" / program, *options, "script.py"], cwd=directory,
+                                    capture_output=True, text=True, check=False)
+            if result.returncode:
+                errors += result.stdout + result.stderr
+    return errors

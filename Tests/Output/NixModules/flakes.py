@@ -1,19 +1,23 @@
 """The fleet in fleet/, built by imagegen and imported by the flake in foreign/, with the real Nix and a private store.
 
-$NIXPKGS_FLAKE and $DISKO_FLAKE replace the stand-ins for nixpkgs and disko.
+With REAL_NIXOS=1, the real nixpkgs and disko replace their stand-ins, and a test that builds is skipped.
 """
 
 import json
 import os
 import shutil
 import subprocess
+import sys
 import tempfile
 import unittest
 from pathlib import Path
 from typing import Any
 
 HERE = Path(__file__).resolve().parent
-HAS_NIXOS = "NIXPKGS_FLAKE" in os.environ
+HAS_NIXOS = bool(os.environ.get("REAL_NIXOS"))
+
+sys.path.append(str(HERE.parent / "RealNixOS"))
+import real_nixos
 
 
 class FleetCase(unittest.TestCase):
@@ -43,10 +47,16 @@ class FleetCase(unittest.TestCase):
             self.imagegen("build parts")
         text = (HERE / "foreign/flake.nix").read_text().replace("@fleet@", str(self.out / "flake"))
         for name in ("nixpkgs", "disko"):
-            text = text.replace(f"@{name}@", os.environ.get(f"{name.upper()}_FLAKE", str(HERE / name)))
+            text = text.replace(f"@{name}@", str(HERE / name))
         flake = Path(tempfile.mkdtemp(dir=self.work))
         (flake / "flake.nix").write_text(text)
         (flake / "question.nix").write_text(f"{{ lib, ... }}@given: with given; {question}")
+        if HAS_NIXOS:
+            if verb != "eval":
+                self.skipTest("nothing of the real nixpkgs is built")
+            result = real_nixos.run_nix(flake, "answer", fleet=self.out / "flake")
+            self.assertEqual(result.returncode, status, result.stdout + result.stderr)
+            return result
         settings = ["experimental-features = nix-command flakes", "substituters =", "build-users-group =", "sandbox = false"]
         return self.call("nix", verb, "--json", f"path:{flake}#answer", status=status, HOME=str(self.work),
                          NIX_CONFIG="\n".join(settings), NIX_REMOTE="local", NIX_STORE_DIR=f"{self.work}/store",
@@ -57,5 +67,5 @@ class FleetCase(unittest.TestCase):
 
     def ask(self, config: str, *options: str) -> list[Any]:
         """Values of a configuration. NixOS's own modules also have to make a system of it, without a warning."""
-        whole = "assert warnings == [ ]; builtins.seq system.build.toplevel.outPath" if HAS_NIXOS else ""
+        whole = "assert warnings == [ ]; builtins.seq system.build.toplevel.drvPath" if HAS_NIXOS else ""
         return json.loads(self.nix("eval", f"with {config}; {whole} [ ({') ('.join(options)}) ]").stdout)

@@ -1,4 +1,4 @@
-"""The flake's tests with NixOS's test framework and disko, for which there are no stand-ins. Tests/Interop/nix-evaluation runs this."""
+"""The flake's tests with NixOS's test framework and disko, for which there are no stand-ins. It needs REAL_NIXOS=1."""
 
 import json
 

@@ -2,16 +2,24 @@
 { sources }:
 let
   load =
-    name: directory:
+    directory:
     let
       flake = import (directory + "/flake.nix");
-      names = builtins.attrNames (flake.inputs or { } // builtins.functionArgs flake.outputs);
-      inputs = builtins.listToAttrs (
-        map (input: {
-          name = input;
-          value = if input == "self" then self else loaded.${input} or (throw "${name} needs the input ${input}");
-        }) (names ++ [ "self" ])
-      );
+      findInput =
+        name: _:
+        let
+          relativePath = builtins.match "(path:)?\\.(/.*)" flake.inputs.${name}.url or "";
+        in
+        if loaded ? ${name} then
+          loaded.${name}
+        else if relativePath != null then
+          load (directory + builtins.elemAt relativePath 1)
+        else
+          throw "${directory} needs the input ${name}, and the test has no source for it";
+      declared = flake.inputs or { } // builtins.functionArgs flake.outputs;
+      inputs = builtins.mapAttrs findInput declared // {
+        inherit self;
+      };
       outputs = flake.outputs inputs;
       self = outputs // {
         inherit inputs outputs;
@@ -21,37 +29,6 @@ let
     in
     self;
 
-  loaded = builtins.mapAttrs load sources // {
-    nixpkgs = withoutHaskell (load "nixpkgs" sources.nixpkgs);
-  };
-
-  # A copy of nixpkgs may lack Haskell's package list, which is its largest file.
-  hasHaskell = builtins.pathExists (sources.nixpkgs + "/pkgs/development/haskell-modules/hackage-packages.nix");
-  replaceHaskellPrograms =
-    final: _:
-    let
-      placeholder = name: final.writeShellScriptBin name "exit 1" // { compiler.bootstrapAvailable = true; };
-    in
-    {
-      shellcheck = placeholder "shellcheck";
-      shellcheck-minimal = placeholder "shellcheck";
-      nixfmt = placeholder "nixfmt";
-    };
-  withoutHaskell =
-    nixpkgs:
-    if hasHaskell then
-      nixpkgs
-    else
-      nixpkgs
-      // {
-        legacyPackages = builtins.mapAttrs (_: pkgs: pkgs.extend replaceHaskellPrograms) nixpkgs.legacyPackages;
-        lib = nixpkgs.lib // {
-          nixosSystem =
-            arguments:
-            nixpkgs.lib.nixosSystem (
-              arguments // { modules = arguments.modules ++ [ { nixpkgs.overlays = [ replaceHaskellPrograms ]; } ]; }
-            );
-        };
-      };
+  loaded = builtins.mapAttrs (_: load) sources;
 in
-directory: load directory directory
+load

@@ -2,9 +2,10 @@
 
 import functools
 import json
-import os
 import pathlib
 import subprocess
+
+from nixpkgs_copy import find_source, nixpkgs_directory
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
@@ -19,21 +20,30 @@ def nix_programs():
     return pathlib.Path(subprocess.check_output([ROOT / "scripts/lib/newest-nix"], text=True).strip())
 
 
-def evaluate_with_warnings(flake, expression, **sources):
-    """Returns the value of an expression and Nix's warnings. The expression sees the flake's outputs, `flake` and `lib`.
+def disko_directory():
+    return find_source("DISKO_SOURCE", "flake.nix", "module.nix")
 
-    Each keyword gives the directory of a further input.
-    """
-    sources = {"nixpkgs": os.environ["NIXOS_SOURCE"], "disko": os.environ["DISKO_SOURCE"]} | sources
+
+def run_nix(flake, expression, **sources):
+    """Returns the finished process that has evaluated an expression. Its output is JSON."""
+    sources = {"nixpkgs": nixpkgs_directory(), "disko": disko_directory()} | sources
     directories = json.dumps({name: str(pathlib.Path(path).resolve()) for name, path in sources.items()})
     text = f"""{{ directories, directory }}:
         let flake = import {HERE}/load-flake.nix {{ sources = builtins.fromJSON directories; }} directory;
             inherit (flake.inputs.nixpkgs) lib;
         in with flake.outputs; {expression}"""
-    result = subprocess.run(
+    return subprocess.run(
         [nix_programs() / "nix-instantiate", "--store", "dummy://", "--eval", "--strict", "--json", "--expr", text,
          "--argstr", "directories", directories, "--argstr", "directory", pathlib.Path(flake).resolve()],
         capture_output=True, text=True, check=False)
+
+
+def evaluate_with_warnings(flake, expression, **sources):
+    """Returns the value of an expression and Nix's warnings. The expression sees the flake's outputs, `flake` and `lib`.
+
+    Each keyword gives the directory of a further input.
+    """
+    result = run_nix(flake, expression, **sources)
     if result.returncode:
         raise EvaluationError(result.stderr)
     return json.loads(result.stdout), result.stderr

@@ -8,7 +8,7 @@ from workshop import ROOT
 
 sys.path.append(str(ROOT / "scripts/lib"))
 
-from test_runner.discovery import LAB, find_scripts
+from test_runner.discovery import LAB, REAL_NIXOS, find_scripts
 from test_runner.figures import HEADER, PAGE
 from test_runner.table import Table
 
@@ -32,7 +32,8 @@ class ProjectTable(unittest.TestCase):
     def test_a_job_runs_each_file_of_tests_that_is_not_found_by_its_name(self):
         commands = COMMANDS + "".join((ROOT / job.run).read_text() for job in find_scripts())
         paths = [str(file.relative_to(ROOT)) for file in ROOT.glob("Tests/**/*.py")
-                 if not file.name.startswith("test_") and file.parent != ROOT / LAB and "    def test_" in file.read_text()]
+                 if not file.name.startswith("test_") and file.parent not in (ROOT / LAB, ROOT / REAL_NIXOS)
+                 and "    def test_" in file.read_text()]
         self.assertIn("Tests/Provisioning/Images/written.py", paths)
         self.assertEqual([path for path in paths if path not in commands], [])
 

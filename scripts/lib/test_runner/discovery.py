@@ -5,9 +5,10 @@ import pathlib
 import re
 import subprocess
 
-from .jobs import ROOT, Job, UsageError
+from .jobs import ROOT, Input, Job, UsageError
 
 LAB: str = "Tests/Rollout/Lab"
+REAL_NIXOS: str = "Tests/Output/RealNixOS"
 SCRIPT_DIRECTORIES: dict[str, str] = {
     "lab": "Tests/Hosts",
     "vm": "Tests/VM",
@@ -31,17 +32,35 @@ def find_python_directories() -> list[Job]:
                 prefix="TMPDIR=$SCRATCH", timeout=20) for directory in sorted(directories)]
 
 
-def find_lab_classes() -> list[Job]:
-    """Returns a job for each class of lab tests, such as `etcd.Basics`. Its tests share their hosts."""
-    files = [file for file in sorted((ROOT / LAB).glob("*.py")) if re.search(r"(?m)^class \w+\(", file.read_text())]
+def list_classes(directory: str) -> list[tuple[str, str]]:
+    """Returns the module and the name of each class with tests."""
+    files = [file for file in sorted((ROOT / directory).glob("*.py")) if re.search(r"(?m)^class \w+\(", file.read_text())]
     if not files:
         return []
     # Some modules read $IMAGEGEN when they are imported, and the program may not be compiled yet.
     listing = subprocess.run([ROOT / "scripts/lib/pytest", "--collect-only", "--quiet", *files], check=False, text=True,
                              env=os.environ | {"IMAGEGEN": "imagegen", "PYTEST_ADDOPTS": ""}, capture_output=True)
     if listing.returncode:
-        raise UsageError(f"pytest cannot load the tests of {LAB}:\n{listing.stdout}{listing.stderr}")
-    classes = dict.fromkeys(re.findall(rf"(?m)^{LAB}/(\w+)\.py::(\w+)", listing.stdout))
+        raise UsageError(f"pytest cannot load the tests of {directory}:\n{listing.stdout}{listing.stderr}")
+    return list(dict.fromkeys(re.findall(rf"(?m)^{directory}/(\w+)\.py::(\w+)", listing.stdout)))
+
+
+def find_lab_classes() -> list[Job]:
+    """Returns a job for each class of lab tests, such as `etcd.Basics`. Its tests share their hosts."""
     # A lab waits for half of its time.
     return [Job(f"{module}.{name}", "lab", pytest=f"--verbose {LAB}/{module}.py::{name}", needs=("lab-systems",), load=0.5)
-            for module, name in classes]
+            for module, name in list_classes(LAB)]
+
+
+def find_real_nixos_classes(inputs: list[Input]) -> list[Job]:
+    """Returns a job for each class that needs the real nixpkgs, such as `real-nixos.fleets.Starters`.
+
+    It gets those of the inputs whose variables its module or real_nixos.py mentions.
+    """
+    jobs = []
+    for module, name in list_classes(REAL_NIXOS):
+        text = "".join((ROOT / REAL_NIXOS / f"{file}.py").read_text() for file in (module, "real_nixos"))
+        mentioned = tuple(each for each in inputs if re.search(rf"\b{each.variable}\b", text))
+        jobs.append(Job(f"real-nixos.{module}.{name}", "interop", pytest=f"--verbose {REAL_NIXOS}/{module}.py::{name}",
+                        prefix="TMPDIR=$SCRATCH", inputs=mentioned))
+    return jobs

@@ -21,7 +21,7 @@ class Table:
     """All jobs. Those with a row come first, in the order of the rows."""
 
     def __init__(self, includes_lab: bool) -> None:
-        """Without `includes_lab`, the lab's classes and their rows are left out, as only root can load them all."""
+        """Without `includes_lab`, the jobs of single classes and their rows are left out, as only root can load the lab's."""
         try:
             sections = tomllib.loads((ROOT / PATH).read_text())
         except (OSError, ValueError) as error:
@@ -29,8 +29,9 @@ class Table:
         self.ci_names: list[str] = sections.pop("ci", [])
         self._inputs: dict[str, dict[str, str]] = sections.pop("inputs", {})
         self.jobs: dict[str, Job] = {}
-        lab_classes = discovery.find_lab_classes() if includes_lab else []
-        for job in discovery.find_python_directories() + discovery.find_scripts() + lab_classes:
+        inputs = [self._find_input(PATH, variable) for variable in self._inputs]
+        classes = discovery.find_lab_classes() + discovery.find_real_nixos_classes(inputs) if includes_lab else []
+        for job in discovery.find_python_directories() + discovery.find_scripts() + classes:
             self._add(job)
         order = []
         for suite, rows in sections.items():
