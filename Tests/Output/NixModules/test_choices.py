@@ -4,11 +4,17 @@ import os
 import re
 import shutil
 
-from flakes import HERE
+from flakes import HAS_NIXOS, HERE
 from test_directories import ODD, AppCase, LinksCase
 
 WITH_OVERLAY = """systemWith { pkgs = nixpkgs.legacyPackages.x86_64-linux // {
     consul = "/patched/consul"; runCommand = name: _: _: "/patched/${name}"; }; } [ one-services ]"""
+if HAS_NIXOS:
+    WITH_OVERLAY = """system [ root one-services { nixpkgs.overlays = [ (_: old: {
+        consul = old.consul // { outPath = "/patched/consul"; };
+        runCommand = name: variables: text:
+            old.runCommand name variables text // lib.optionalAttrs (name == "shop-server") { outPath = "/patched/${name}"; };
+    }) ]; } ]"""
 
 
 class Choices(AppCase):

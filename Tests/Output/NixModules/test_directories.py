@@ -3,15 +3,13 @@
 import json
 import os
 import shutil
-import unittest
 from pathlib import Path
 
-from flakes import HAS_NIXOS, HERE, FleetCase
+from flakes import HERE, FleetCase
 
 ODD = ["100%a", "%%", "it's", 'a"b', "back\\slash", "x\\x20", "$HOME", "${x}", "[id].js", "*", "-n", ".hidden", "a;b", "#", "~"]
 
 
-@unittest.skipIf(HAS_NIXOS, "the packages beside NixOS's own modules cannot be built")
 class AppCase(FleetCase):
     def setUp(self):
         super().setUp()

@@ -1,8 +1,9 @@
 """nixosModules in another flake, options that users set, and machines without a disk layout."""
 
 import json
+import unittest
 
-from flakes import FleetCase
+from flakes import HAS_NIXOS, FleetCase
 
 TASTE = ("time.timeZone", "users.mutableUsers", "networking.useDHCP", "services.openssh.settings.PermitRootLogin",
          "boot.loader.systemd-boot.configurationLimit")
@@ -38,6 +39,7 @@ class ForeignFlake(FleetCase):
         self.assertEqual(self.ask("system [ web ]", *options), own)
         self.assertEqual(self.ask("systemWith { inherit self; inputs = { }; } [ web web-disks web-services ]", *options), own)
 
+    @unittest.skipIf(HAS_NIXOS, "the real nixpkgs is evaluated without a store")
     def test_no_secret_enters_the_store(self) -> None:
         self.imagegen("secrets parts")
         self.parts("web")

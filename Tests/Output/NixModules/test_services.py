@@ -1,11 +1,8 @@
 """Where units and tasks find their programs."""
 
-import unittest
-
-from flakes import HAS_NIXOS, HERE, FleetCase
+from flakes import HERE, FleetCase
 
 SYSTEM = "system [ root web-services ]"
-builds = unittest.skipIf(HAS_NIXOS, "the packages beside NixOS's own modules cannot be built")
 
 
 class Programs(FleetCase):
@@ -17,7 +14,6 @@ class Programs(FleetCase):
         self.assertRegex(shell, "^/bin/sh ")
         self.assertNotRegex(self.imagegen("check"), "NX006|NX035|NX050")
 
-    @builds
     def test_systemd_links_a_program_and_its_companions_into_the_working_directory(self) -> None:
         self.nix("build", "fleet.packages.x86_64-linux.store")
         [rules] = self.ask(SYSTEM, "systemd.tmpfiles.rules")
@@ -58,7 +54,6 @@ class Units(FleetCase):
         self.assertIn("curl", path)
         self.assertEqual(restarts, [False, True])
 
-    @builds
     def test_a_system_without_an_existing_unit_does_not_build(self) -> None:
         for script, status in (("touch queue@first.service", 0), ("touch queue@.service", 0), ("touch queue.service", 1),
                                ("touch queue@.service; ln -s /dev/null queue@first.service", 1)):

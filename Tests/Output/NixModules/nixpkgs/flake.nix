@@ -1,4 +1,4 @@
-# Stands in for nixpkgs. Tests/Interop/nix-evaluation runs the same tests with NixOS's own modules.
+# Stands in for nixpkgs. The job real-nixos-modules runs the same tests with the real one.
 {
   outputs =
     _:
