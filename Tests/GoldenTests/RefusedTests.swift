@@ -3,7 +3,7 @@ import Repository
 import Testing
 
 /// Wrong layouts and configurations in a table, each refused at its line and column, and what disko and NixOS
-/// make of the same mistake: `Tests/Interop/nix-evaluation` holds that against the real ones.
+/// make of the same mistake: `Tests/Output/RealNixOS/refusals.py` holds that against the real ones.
 ///
 /// A case is `case NAME`, `said CODE FILE:LINE:COLUMN`, `disko` and `nixos` with accepts, refuses, or `-` where their
 /// language has no words for it, and then indented texts: `profile FILE` laid over `Base`, `disks` in disko's

@@ -3,7 +3,7 @@
     layouts.py script make|mount DISKO.json      our own reading of disko's words, as a shell script
     layouts.py same make|mount DISKO.json REPORT the same, against what disko's own script asked programs for
     layouts.py unopened DISKO.json SCRIPT        commands that open the LUKS devices which disko's script leaves closed
-    layouts.py scripts EVALUATED DISKO FOLDER    disko's own, as nix-evaluation has them, for a machine without a store
+    layouts.py scripts EVALUATED DISKO FOLDER    disko's own, as evaluate.nix has them, for a machine without a store
     layouts.py fstab INSTALL.json                the plan's lines of fstab
     layouts.py disks INSTALL.json FOLDER         a blank file for each disk; prints the guest's list of them
     layouts.py compare INSTALL.json FOLDER REPORT AGAIN    the plan against both reports; prints figures

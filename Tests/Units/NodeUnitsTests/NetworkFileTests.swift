@@ -4,7 +4,7 @@ import NodeUnits
 import Testing
 
 /// systemd-networkd's files as a host without NixOS gets them. NixOS evaluates the same as options: see
-/// Tests/Interop/nix-evaluation.
+/// Tests/VM/network-start.
 @Suite struct NetworkFileTests {
   private static func sourced<Value>(_ value: Value) -> Sourced<Value> { Sourced(value, .standard("test")) }
 

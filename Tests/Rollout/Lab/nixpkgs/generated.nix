@@ -1,4 +1,4 @@
-# The systems of a generated flake. Its modules need the real nixpkgs (Tests/Interop/nix-evaluation compares them), so these
+# The systems of a generated flake. Its modules need the real nixpkgs (Tests/Output/RealNixOS compares them), so these
 # are made of the units, files, packages and own modules that `build` wrote to `results`.
 results:
 with builtins;
