@@ -27,7 +27,7 @@ class Framework(FleetCase):
         self.assertEqual(options.count("mac=52:54:00:12:01:01"), 1)
         self.assertEqual(options.count("$QEMU_VDE_SOCKET_2"), options.count("-netdev"))
         self.assertLessEqual({"systemd.mask=store.service", "systemd.mask=other.service"}, set(arguments))
-        self.assertEqual(ready.replace("'", "").splitlines()[-1], "steady 600 5 new queue:queue@first.service shell:shell.service")
+        self.assertEqual(ready.replace("'", "").strip().splitlines()[-1], "steady 600 5 new queue:queue@first.service shell:shell.service")
 
     def test_a_machine_needs_neither_a_switch_with_lacp_nor_a_dns_server(self):
         self.edit("fleet.yaml", "dns: [10.20.0.1]", "dns: [10.20.0.1], names: dns")
@@ -45,7 +45,7 @@ class Framework(FleetCase):
     def test_another_flake_gets_the_installation_test_and_keeps_the_assertion(self):
         remote = '{ fileSystems."/far" = { device = "a:/b"; fsType = "nfs"; }; }'
         script, sizes = self.value(f"""with (system [ web-disks {remote} ]).system.build.installTest;
-            [ config.testScriptString nodes.machine.virtualisation.emptyDiskImages ]""")
+            [ config.testScriptString (lib.catAttrs "size" nodes.machine.virtualisation.emptyDiskImages) ]""")
         self.assertEqual((script.count("findmnt"), sizes), (2, [60 * 1024]))
         renamed = '(system [ web-disks { disko.devices.disk.main.device = lib.mkForce "/dev/vda"; } ]).system.build.toplevel.outPath'
         self.assertIn("disko would wipe /dev/vda", self.nix("eval", renamed, status=1).stderr)

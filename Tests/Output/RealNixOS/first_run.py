@@ -15,7 +15,7 @@ REPLACED_INPUTS = re.compile(r"warning: not writing modified lock file of flake 
 class FirstRun(FlakeCase):
     def nix(self, *arguments):
         """Runs Nix with a private store, and returns its output. A warning fails."""
-        (self.work / "nix.conf").write_text("experimental-features = nix-command flakes\nsubstituters =\nflake-registry =\n")
+        (self.work / "nix.conf").write_text("experimental-features = nix-command flakes\nsubstituters =\nflake-registry =\nbuild-users-group =\n")
         result = self.call(
             "env", f"HOME={self.work}", f"NIX_CONF_DIR={self.work}", nix_programs() / "nix", "--store", self.work / "store", *arguments,
             "--override-input", "nixpkgs", f"path:{nixpkgs_directory()}", "--override-input", "disko", f"path:{disko_directory()}")
