@@ -8,10 +8,10 @@ from flakes import HAS_NIXOS, HERE
 from test_directories import ODD, AppCase, LinksCase
 
 WITH_OVERLAY = """systemWith { pkgs = nixpkgs.legacyPackages.x86_64-linux // {
-    consul = "/patched/consul"; runCommand = name: _: _: "/patched/${name}"; }; } [ one-services ]"""
+    nodejs_22 = "/patched/nodejs_22"; runCommand = name: _: _: "/patched/${name}"; }; } [ one-services ]"""
 if HAS_NIXOS:
     WITH_OVERLAY = """system [ root one-services { nixpkgs.overlays = [ (_: old: {
-        consul = old.consul // { outPath = "/patched/consul"; };
+        nodejs_22 = old.nodejs_22 // { outPath = "/patched/nodejs_22"; };
         runCommand = name: variables: text:
             old.runCommand name variables text // lib.optionalAttrs (name == "shop-server") { outPath = "/patched/${name}"; };
     }) ]; } ]"""
@@ -47,7 +47,7 @@ class Choices(AppCase):
         self.assertNotIn("NX052", self.imagegen("check"))
 
     def test_programs_come_from_the_packages_of_the_node(self):
-        self.edit("services/mailer.yaml", "path: /bin/sh", 'nix: "nixpkgs#consul", executable: consul')
+        self.edit("services/mailer.yaml", "path: /bin/sh", 'nix: "nixpkgs#nodejs_22", executable: node')
         commands = [f"systemd.services.{name}.serviceConfig.ExecStart" for name in ("mailer", "shop")]
         self.build()
         self.assertEqual([line.startswith("/patched/") for line in self.ask(WITH_OVERLAY, *commands)], [False, False])
