@@ -52,7 +52,8 @@ class WrongPassphrases(FleetCase):
         self.assertEqual(self.answers(1, is_imported=False), 0)
 
     def test_the_initrd_without_systemd_asks_again(self) -> None:
-        [script] = self.ask("system [ zfs { boot.initrd.systemd.enable = false; } ]", "boot.initrd.postResumeCommands")
+        # NixOS warns about this choice itself, so `ask` would fail.
+        script = self.value("(system [ zfs { boot.initrd.systemd.enable = false; } ]).boot.initrd.postResumeCommands")
         self.program("script", "#!/bin/sh\n" + script[script.index("awaited() {"):])
         self.assertEqual(self.answers(0), 7)
         self.assertEqual(self.answers(0, place="file:///lost"), 0)

@@ -79,15 +79,11 @@ class NixOSPages(PageCase):
     pass
 
 
-class MachinePages(PageCase):
-    pass
-
-
 class OtherPages(PageCase):
     pass
 
 
 for chosen in pages.chosen():
     if any(map(own_fleet, chosen.blocks)) or any("imagegen init" in step.command for step in chosen.steps):
-        setattr(NixOSPages if "nixos" in chosen.path else MachinePages if "/machines/" in chosen.path else OtherPages,
+        setattr(NixOSPages if "nixos" in chosen.path else OtherPages,
                 "test_" + re.sub(r"\W", "_", chosen.path.removesuffix(".md")), lambda self, page=chosen: self.check_page(page))
