@@ -92,7 +92,9 @@ in
 }
 // lib.optionalAttrs hasDisks {
   diskPlan = config.imagegen.diskPlan or null;
-  scripts = lib.genAttrs scripts (name: plain (config.system.build.${name}.text or textsOfDisko.${name}));
+  scripts = lib.genAttrs scripts (
+    name: plain (config.system.build.${name}.text or textsOfDisko.${name})
+  );
   # The guard's script names disko's own; this is that one's text.
   format = plain textsOfDisko.diskoScript;
 }
