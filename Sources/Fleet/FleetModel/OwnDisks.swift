@@ -1,5 +1,17 @@
 /// Disks that a disko file of the user's describes: its layout is disko's to read, and not ours.
 public struct OwnDisks: Sendable {
+  /// A file on the installer from which disko reads a LUKS or ZFS key.
+  public struct KeyFile: Sendable {
+    public let path: Sourced<TargetPath>
+    /// The secret that becomes the file's contents.
+    public let key: DiskRequest.Encryption
+
+    public init(path: Sourced<TargetPath>, key: DiskRequest.Encryption) {
+      self.path = path
+      self.key = key
+    }
+  }
+
   /// The file, by its path in the fleet's folder.
   public var file: Sourced<String>
   /// Its text; `nil` where it could not be read.
@@ -12,6 +24,8 @@ public struct OwnDisks: Sendable {
   public var generations: Sourced<Int>
   /// The disks that it partitions, in order of name, as far as the profile lists them.
   public var disks: [DiskRequest.Disk]
+  /// The files that the installer gets before disko runs, sorted by path.
+  public var keyFiles: [KeyFile] = []
 
   /// Makes the description.
   public init(

@@ -35,6 +35,8 @@ public struct CertificateRequest: Hashable, Sendable {
 public indirect enum SecretReference: Hashable, Sendable {
   /// A declared secret: `keys/NAME` or `NODE/NAME`.
   case secret(Name, SecretDeclaration.Scope)
+  /// A declared secret as it is typed, without the line feed that ends its file in the store.
+  case passphrase(Name, SecretDeclaration.Scope)
   /// The certificate of a request: public, but minted.
   case certificate(CertificateRequest)
   /// Its private key.
@@ -57,7 +59,7 @@ public indirect enum SecretReference: Hashable, Sendable {
   /// Whether somebody who reads it gains a power.
   public var isPrivate: Bool {
     switch self {
-    case .secret, .certificateKey, .givenKey, .variables, .hostKey, .clusterConfig: true
+    case .secret, .passphrase, .certificateKey, .givenKey, .variables, .hostKey, .clusterConfig: true
     case .certificate, .authorityCertificate, .givenCertificate, .hostPublicKey: false
     }
   }
@@ -65,7 +67,8 @@ public indirect enum SecretReference: Hashable, Sendable {
   /// Its name among the fleet's `secrets`, if it is one of them.
   public var declared: Name? {
     switch self {
-    case .secret(let name, _), .givenCertificate(let name, _), .givenKey(let name, _): name
+    case .secret(let name, _), .passphrase(let name, _): name
+    case .givenCertificate(let name, _), .givenKey(let name, _): name
     default: nil
     }
   }

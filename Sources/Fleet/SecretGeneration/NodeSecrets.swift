@@ -27,7 +27,7 @@ public struct NodeSecrets: Sendable {
     self.init(node: node.name, certificates: [], secrets: [], hasHostKey: false)
     var requests = Set<CertificateRequest>()
     var names = Set<Name>()
-    for passphrase in node.disk?.passphrases ?? [] where passphrase.scope == .node {
+    for passphrase in node.diskSecrets where passphrase.scope == .node {
       names.insert(passphrase.secret.value)
       secrets.append(passphrase.secret)
     }
@@ -42,6 +42,7 @@ public struct NodeSecrets: Sendable {
       case .secret(let name, .node), .givenCertificate(let name, .node):
         if names.insert(name).inserted { secrets.append(Sourced(name, origin)) }
       case .hostKey, .hostPublicKey: hasHostKey = true
+      case .passphrase: break
       case .secret(_, .fleet), .givenCertificate(_, .fleet), .givenKey, .variables, .authorityCertificate,
         .clusterConfig:
         break

@@ -48,7 +48,7 @@ public struct FleetSecrets: Sendable {
     {
       hasPlaceholderVoter = true
     }
-    diskPassphrases.formUnion((node.disk?.passphrases ?? []).map(\.secret.value))
+    diskPassphrases.formUnion(node.diskSecrets.map(\.secret.value))
   }
 
   private mutating func addUses(by service: Service, on node: Node) {

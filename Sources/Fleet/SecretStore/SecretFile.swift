@@ -187,8 +187,8 @@ extension SecretFile {
   /// Where a node's reference points; `nil` for what the build makes itself.
   public init?(_ reference: SecretReference, of node: Name) {
     switch reference {
-    case .secret(let name, .fleet): self = .shared(name)
-    case .secret(let name, .node): self = .own(name, of: node)
+    case .secret(let name, .fleet), .passphrase(let name, .fleet): self = .shared(name)
+    case .secret(let name, .node), .passphrase(let name, .node): self = .own(name, of: node)
     case .certificate(let request): self = .certificate(request, of: node)
     case .certificateKey(let request): self = .certificateKey(request, of: node)
     case .authorityCertificate(let name): self = .authorityCertificate(name)

@@ -4,8 +4,9 @@ public import FleetModel
 
 /// How a file that is delivered to a node is made of files of the store.
 public struct SecretSource: Hashable, Sendable {
-  /// The file of the store that is delivered unchanged; `nil` for an environment file.
+  /// The file of the store that is delivered; `nil` for an environment file.
   private let whole: SecretFile?
+  private let omitsLineFeed: Bool
   private let variables: [SecretVariable]
   private let node: Name
 
@@ -13,6 +14,7 @@ public struct SecretSource: Hashable, Sendable {
   public init?(_ reference: SecretReference, of node: Name) {
     whole = SecretFile(reference, of: node)
     variables = if case .variables(let variables) = reference { variables } else { [] }
+    omitsLineFeed = if case .passphrase = reference { true } else { false }
     self.node = node
     if whole == nil, variables.isEmpty { return nil }
   }
@@ -26,7 +28,11 @@ public struct SecretSource: Hashable, Sendable {
   /// The same, with the content of each file from the caller.
   public func read(through bytes: (SecretFile) throws(SecretError) -> [UInt8]) throws(SecretError) -> [UInt8]
   {
-    if let whole { return try bytes(whole) }
+    if let whole {
+      var contents = try bytes(whole)
+      while omitsLineFeed, contents.last == UInt8(ascii: "\n") { contents.removeLast() }
+      return contents
+    }
     var text: [UInt8] = []
     for variable in variables {
       let (name, value) = (

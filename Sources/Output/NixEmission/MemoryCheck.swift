@@ -9,6 +9,11 @@ struct MemoryCheck {
 
   private var name: String { node.name.value.description }
 
+  private var hasPersistVolume: Bool { disk.mountedVolumes.contains { $0.mountPoint.value == "/persist" } }
+
+  /// The directory on a disk that the advice suggests.
+  private var persistentDirectory: String { hasPersistVolume ? "/persist" : "/nix/persist" }
+
   var report: Report {
     var report: Report = Report()
     for finding in [secrets, records].compactMap(\.self) + node.services.flatMap(data(of:)) {
@@ -23,7 +28,7 @@ struct MemoryCheck {
     // A node starts its services without the files that the build makes, such as the console's password.
     return finding(
       .secretInMemory, "\(path) is gone when \(name) starts again", at: delivered?.span ?? node.name.span,
-      help: "set `secrets-directory` to a directory on a volume, or add a volume for it",
+      help: "set `secrets-directory: \(persistentDirectory)/secrets`, or add a volume for the file",
       severity: delivered == nil ? .warning : nil)
   }
 
@@ -51,13 +56,12 @@ struct MemoryCheck {
     }
     lost.removeAll { !isLost($0.path) }
     guard !lost.isEmpty else { return nil }
-    // NixOS mounts /nix early by itself.
-    let hasOwnVolume: Bool = disk.mountedVolumes.contains { $0.mountPoint.value == "/persist" }
-    let place: String = hasOwnVolume ? "/persist" : "/nix/persist"
+    let place: String = persistentDirectory
     var lines: [String] = lost.map {
       #"fileSystems."\#($0.path)" = { device = "\#(place)\#($0.path)"; fsType = "none"; options = [ "bind" ]; };"#
     }
-    if hasOwnVolume { lines.append(#"fileSystems."/persist".neededForBoot = true;"#) }
+    // NixOS mounts /nix early by itself.
+    if hasPersistVolume { lines.append(#"fileSystems."/persist".neededForBoot = true;"#) }
     let directories: String = lost.map(\.path).joined(separator: " ")
     if isLost("/etc/machine-id"), !OwnDiskCheck.mentions(["machine-id"], on: node) {
       lost.append(("/etc/machine-id", "its machine ID"))

@@ -12,7 +12,7 @@ public struct NixOSAnywhereCommand: Sendable {
   public let nodeName: Name
   private let fleet: Name
   private let hasExtraFiles: Bool
-  private let diskKeys: [Name]
+  private let diskKeys: [(installerPath: String, secret: Name)]
   private let sshArguments: [String]
 
   /// Returns `nil` for a node without NixOS or without a disk layout.
@@ -21,7 +21,9 @@ public struct NixOSAnywhereCommand: Sendable {
     nodeName = node.name.value
     fleet = node.fleet
     hasExtraFiles = node.outputs.contains(.extraFiles) && !node.deliveries.isEmpty
-    diskKeys = (node.disk?.passphrases ?? []).map(\.secret.value)
+    diskKeys =
+      node.ownDisks?.keyFiles.map { ($0.path.value.description, $0.key.secret.value) }
+      ?? node.diskSecrets.map { (DiskPlan.passphrasePath(of: $0.secret.value), $0.secret.value) }
     var arguments: [String] = []
     if let port = node.access.port { arguments += ["--ssh-port", "\(port.value)"] }
     if let jump = node.access.jump { arguments += ["--ssh-option", "ProxyJump=\(jump.value)"] }
@@ -42,11 +44,8 @@ public struct NixOSAnywhereCommand: Sendable {
     // The system is then built before the machine is touched.
     words += ["--build-on", "local"]
     if hasExtraFiles { words += ["--extra-files", "\(fleetDirectory)/\(nodeName)/extra-files"] }
-    for secret in diskKeys {
-      words += [
-        "--disk-encryption-keys", DiskPlan.passphrasePath(of: secret),
-        "\(fleetDirectory)/\(nodeName)/disk-keys/\(secret)",
-      ]
+    for (installerPath, secret) in diskKeys {
+      words += ["--disk-encryption-keys", installerPath, "\(fleetDirectory)/\(nodeName)/disk-keys/\(secret)"]
     }
     return words + sshArguments
   }

@@ -25,9 +25,12 @@ extension NodeFiles {
         return ChangeMeaning(.content, "changes root's password at the console")
       }
       let reference = node.deliveries.first { $0.path.value == path }?.reference
-      return reference == .hostKey || reference == .hostPublicKey
-        ? ChangeMeaning(.restart, "ssh clients see another host key once sshd is restarted")
-        : NodeUnits.meaning(ofFile: path, change.kind, on: node)
+      guard reference == .hostKey || reference == .hostPublicKey else {
+        return NodeUnits.meaning(ofFile: path, change.kind, on: node)
+      }
+      return change.kind == .added
+        ? ChangeMeaning(.restart, "sshd reads its host key from here; a running node keeps its key")
+        : ChangeMeaning(.restart, "ssh clients see another host key once sshd is restarted")
     }
     guard change.path(below: "disk-keys") != nil else { return nil }
     return change.kind == .changed

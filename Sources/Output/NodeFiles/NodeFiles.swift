@@ -139,10 +139,9 @@ private struct Collector {
     }
     guard node.outputs.contains(node.target.isNixOS ? .nixos : .netboot) else { return }
     // Passphrases of disks go to the installer's memory, and never to the node's own files.
-    for passphrase in node.disk?.passphrases ?? [] {
-      guard let scope = passphrase.scope else { continue }
-      add(
-        .secret(passphrase.secret.value, scope), "disk-keys", passphrase.secret.map { "/\($0)" }, mode: 0o600)
+    for passphrase in node.diskSecrets {
+      guard let reference = node.installerReference(for: passphrase) else { continue }
+      add(reference, "disk-keys", passphrase.secret.map { "/\($0)" }, mode: 0o600)
     }
   }
 
@@ -192,7 +191,7 @@ private struct Collector {
     switch reference {
     case .certificate, .authorityCertificate, .givenCertificate: .certificate
     case .hostPublicKey, .clusterConfig: .configuration
-    case .secret, .certificateKey, .givenKey, .variables, .hostKey: .secret
+    case .secret, .passphrase, .certificateKey, .givenKey, .variables, .hostKey: .secret
     }
   }
 }

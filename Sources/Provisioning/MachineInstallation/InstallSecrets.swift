@@ -15,8 +15,9 @@ struct InstallSecrets {
 
   /// Of the node's disks.
   func passphrases() throws(Objection) -> [(secret: Name, bytes: [UInt8])] {
-    try (node.disk?.passphrases ?? []).map { passphrase throws(Objection) in
-      (passphrase.secret.value, try read(.secret(passphrase.secret.value, passphrase.scope ?? .fleet)) ?? [])
+    try node.diskSecrets.map { passphrase throws(Objection) in
+      let reference = node.installerReference(for: passphrase) ?? .secret(passphrase.secret.value, .fleet)
+      return (passphrase.secret.value, try read(reference) ?? [])
     }
   }
 

@@ -4,12 +4,12 @@ import signal
 
 import nixos_hosts
 from hosts import EQUIPPED
-from rack_case import INSTALL, RackCase
+from rack_case import INSTALL, RackCase, addresses
 from rack_machine import Machine
 
 NIXOS_ANYWHERE = """set -e
 for word; do
-  case $option in --phases) phases=$word ;; --extra-files) files=$word ;; esac
+  case $option in --phases) phases=$word ;; --extra-files) files=$word ;; /tmp/disk.key) cp "$word" $LAB/disk.key ;; esac
   option=$word
 done
 case $phases in
@@ -30,23 +30,31 @@ class NixOSMachine(Machine):
         pass
 
 
-class Installation(RackCase):
+class NixOSRackCase(RackCase):
     packages, machine_type = EQUIPPED, NixOSMachine
     command = f"{INSTALL} --kexec kexec.tar.gz"
 
-    def test_machines_get_nixos_and_one_that_is_claimed_goes_on_without_a_reset(self):
-        lab, second = self.lab, self.machines["n02"]
+    def setUp(self):
+        super().setUp()
         defaults = self.settings["defaults"]
         del defaults["packages"], defaults["outputs+"]
         defaults["target"] = {"nixos": "25.11"}
         for profile in self.profiles.values():
             profile["disk"]["device"] = f"/dev/disk/by-id/virtio-{profile['disk']['serial']}"
-        self.prepare()
+
+    def prepare(self):
+        super().prepare()
+        lab = self.lab
         lab.program("nixos-anywhere", NIXOS_ANYWHERE)
         lab.run("imagegen build rack; tar -czf kexec.tar.gz access.log")
         nixos_hosts.install(lab, "out/rack/flake")
         lab.hosts("off", *self.nodes)
 
+
+class Installation(NixOSRackCase):
+    def test_machines_get_nixos_and_one_that_is_claimed_goes_on_without_a_reset(self):
+        second = self.machines["n02"]
+        self.prepare()
         self.assertIn("--kexec", self.changes_nothing(INSTALL, 1))
         self.assertIn("started installing stays armed", self.reach(second, "partition").signal(signal.SIGTERM).end(1))
         self.assertEqual(self.armed(), ["n02"])
@@ -58,3 +66,21 @@ class Installation(RackCase):
         self.assertTrue(all(self.answers(address, 8000) for address in self.nodes.values()))
         self.assert_tidy()
         self.changes_nothing(self.command, 0)
+
+
+class KeyFile(NixOSRackCase):
+    nodes = addresses(1)
+
+    def test_a_disko_file_gets_its_key_from_an_encrypted_store(self):
+        lab, profile = self.lab, self.profiles["n01"]
+        del self.settings["defaults"]["disk"]
+        self.settings["secrets"]["disk"] = {"kind": "password", "per": "node"}
+        profile["disk"] = {"file": "disks.nix", "firmware": "bios", "wipes": {"main": profile["disk"] | {"size": "4GiB"}},
+                           "key-files": {"/tmp/disk.key": {"secret": "disk"}}}
+        (lab.profiles / "disks.nix").write_text('{ disko.devices.disk.main.content.passwordFile = "/tmp/disk.key"; }')
+        self.prepare()
+        lab.environment["IMAGEGEN_IDENTITY"] = str(lab.directory / "operator")
+        lab.run("imagegen operators add operator $LAB/operator.pub")
+        self.assertIn("type its disk's passphrase", self.install())
+        self.assertEqual((lab.directory / "disk.key").read_text() + "\n", lab.run("imagegen secrets show disk --node n01"))
+        lab.run("test ! -e out/rack/n01/disk-keys/disk")

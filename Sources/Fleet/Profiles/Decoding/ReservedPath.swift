@@ -22,6 +22,15 @@ enum ReservedPath {
     return folders.first { path == $0.path || path.hasPrefix($0.path + "/") }?.reason
   }
 
+  /// Returns why a secret cannot be at this path, or `nil` if it can.
+  ///
+  /// A root in memory often leaves /nix as the only disk, so only Nix's own directories there are reserved.
+  static func owner(ofSecretPath path: String) -> String? {
+    let parts = path.split(separator: "/")
+    guard parts.count > 1, parts[0] == "nix" else { return owner(of: path) }
+    return ["store", "var"].contains(parts[1]) || parts[1].hasPrefix(".") ? "managed by Nix" : nil
+  }
+
   /// Directories below /var/lib or /run that others count on. systemd gives a directory to the service
   /// that asks for it, and takes one below /run away when that service stops.
   static func owner(ofDirectory path: String) -> String? {

@@ -151,8 +151,11 @@ struct ServiceCheck {
     let secrets = tree.named("credentials").flatMap { _, node in
       [node["path"]].compactMap { $0 } + (node["paths"]?.entries ?? []).map(\.value)
     }
-    for node in files + secrets {
-      guard let path = node.scalarText, let owner = ReservedPath.owner(of: path) else { continue }
+    let owners =
+      files.map { $0.scalarText.flatMap(ReservedPath.owner(of:)) }
+      + secrets.map { $0.scalarText.flatMap(ReservedPath.owner(ofSecretPath:)) }
+    for (node, owner) in zip(files + secrets, owners) {
+      guard let path = node.scalarText, let owner else { continue }
       add(
         ProfileRules.reservedPath, "\(path) is \(owner)", at: node.span,
         help: path == "/etc/hosts"

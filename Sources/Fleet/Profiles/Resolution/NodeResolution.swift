@@ -156,7 +156,7 @@ public struct NodeResolution {
     node.neighbours = neighbours(of: node)
     node.accounts = accounts(of: node)
     node.clusterConfig = clusterConfig(for: node, secretsDirectory)
-    addHostKey(to: &node)
+    report.merge(settings.addHostKey(to: &node, secretsDirectory: secretsDirectory))
     joinDeliveries(of: &node)
     report.merge(settings.powerReport(on: node))
     return node
@@ -423,24 +423,6 @@ public struct NodeResolution {
       }
     }
     return accounts.values.sorted { $0.name.value.description < $1.name.value.description }
-  }
-
-  private func addHostKey(to node: inout Node) {
-    // A machine that imagegen does not install has a key already.
-    guard node.hasDiskLayout else { return }
-    // A root directory in memory has no /etc/ssh after the next start.
-    let places = ["/etc/ssh", "/var/lib/ssh", "/persist/ssh", "/nix/ssh"].compactMap(TargetPath.init)
-    let folder = places.first { !(node.disk?.isInMemory($0) ?? false) } ?? places.first
-    guard node.target.isNixOS, node.outputs.contains(.extraFiles),
-      let key = folder?.appending("ssh_host_ed25519_key"),
-      let publicKey = folder?.appending("ssh_host_ed25519_key.pub")
-    else { return }
-    let origin = Origin.standard("access.host-key")
-    node.deliveries.append(
-      Delivery(reference: .hostKey, path: Sourced(key, origin), mode: FileMode(0o600), owner: .root))
-    node.deliveries.append(
-      Delivery(
-        reference: .hostPublicKey, path: Sourced(publicKey, origin), mode: FileMode(0o644), owner: .root))
   }
 
   /// One delivery for each path; certificates that several services share get all their usages and names.

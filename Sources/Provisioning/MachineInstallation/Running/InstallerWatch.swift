@@ -117,7 +117,7 @@ struct InstallerWatch: Sendable {
 
   /// Waits until the new system has booted, and a release can trust its clock.
   func system() async throws(Objection) {
-    let isLocked: Bool = node.disk?.passphrases.isEmpty == false
+    let isLocked: Bool = node.hasDiskPassphrase
     tell(isLocked ? "restarts; type its disk's passphrase at its console" : "restarts")
     let next: String = "when the new system runs, run `\(imagegen: .deploy, node.name.value, "--yes")`"
     var reason: String = "does not restart"

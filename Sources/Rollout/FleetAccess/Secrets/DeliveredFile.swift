@@ -65,7 +65,8 @@ extension DeliveredFile {
       source: SecretSource(reference, of: node),
       stored: SecretFile(reference, of: node))
     switch reference {
-    case .secret(let name, _): role = .declared(name, declaredSecrets[name]?.kind.value ?? .given)
+    case .secret(let name, _), .passphrase(let name, _):
+      role = .declared(name, declaredSecrets[name]?.kind.value ?? .given)
     case .givenCertificate(let name, _), .givenKey(let name, _): role = .declared(name, .givenCertificate)
     case .certificate(let request), .certificateKey(let request): role = .certificate(request)
     case .authorityCertificate(let name): role = .authority(name)

@@ -8,8 +8,11 @@ enum DiskSchema {
       "Device path in /dev/disk/by-id; on Debian, `serial` alone is enough.", example: example)
   }
 
-  /// The help for a key that only a further disk has, in another part of `disk`.
+  /// The help for a key that belongs in another part of `disk`.
   static func help(forUnknown key: String, in title: String) -> String? {
+    if key == "key-files", title == disk.title {
+      return "use `encryption: {secret: NAME}` in a layout; `key-files` belongs beside `file`"
+    }
     guard key == "keep" else { return nil }
     if title == disk.title {
       return "remove `keep`: the system disk is always formatted; "
@@ -119,6 +122,26 @@ enum DiskSchema {
         "wipes", .map(key: Grammar.name, value: .object(wiped)),
         "Disks that the file partitions, by disko's names. The installer refuses any that differs.",
         example: "{main: {device: /dev/disk/by-id/virtio-node01, size: 100GiB}}"),
+      Field(
+        "key-files", .map(key: keyFilePath, value: .object(keyFile)),
+        "LUKS or ZFS keys that the file reads, by their paths on the installer. They do not reach the installed system.",
+        effect: .nixos(instead: "remove it"), example: "{/tmp/disk.key: {secret: disk-passphrase}}"),
+    ])
+
+  /// nixos-anywhere and disko put the path into shell commands without quotes.
+  private static let keyFilePath: ScalarType = ScalarType(
+    "an absolute path of letters, digits, `.`, `_` and `-`, such as /tmp/disk.key",
+    pattern: "^/[A-Za-z0-9_./-]+$", isUnique: true
+  ) { text in
+    Grammar.path.accepts(text) && text.allSatisfy { $0.isLetter || $0.isNumber || "._-/".contains($0) }
+  }
+
+  private static let keyFile: ObjectSchema = ObjectSchema(
+    "a key file",
+    [
+      Field(
+        "secret", .scalar(Grammar.name), required: true, "Secret from fleet.yaml that the file contains.",
+        example: "disk-passphrase")
     ])
 
   private static let wiped = ObjectSchema(

@@ -49,11 +49,22 @@ extension NodeSettings {
   var ownDisks: OwnDisks? {
     guard let node = tree["disk"], let file = node.sourced({ $0 }) ?? node.text("file") else { return nil }
     let disks = node.named("wipes").compactMap(otherDisk).sorted { $0.name.value < $1.name.value }
-    return OwnDisks(
+    var ownDisks = OwnDisks(
       file: file,
       firmware: node.sourced(
         "firmware", DiskRequest.Firmware.init(rawValue:), default: .uefi, named: "disk.firmware"),
       generations: node.integer("generations") ?? Sourced(5, .standard("disk.generations")), disks: disks)
+    ownDisks.keyFiles = (node["key-files"]?.entries ?? []).compactMap(keyFile).sorted {
+      $0.path.value < $1.path.value
+    }
+    return ownDisks
+  }
+
+  private func keyFile(_ entry: YAMLEntry) -> OwnDisks.KeyFile? {
+    guard let path = TargetPath(entry.key), let secret = entry.value.sourced("secret", Name.init) else {
+      return nil
+    }
+    return OwnDisks.KeyFile(path: Sourced(path, entry.origin), key: passphrase(secret))
   }
 
   /// What machines can start from partitions with these types.

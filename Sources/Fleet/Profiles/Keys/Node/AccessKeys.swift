@@ -2,6 +2,11 @@ internal import Diagnostics
 internal import FleetModel
 internal import YAMLSources
 
+/// The values of `access.host-key-directory`.
+enum HostKeyDirectory: String, CaseIterable {
+  case ssh, secrets
+}
+
 /// `access`.
 extension NodeSchema {
   static let access = ObjectSchema(
@@ -46,6 +51,12 @@ extension NodeSchema {
         example:
           "\"$6$example$bkUYAcL9mhzNB6xw4MTZWgZAtIe5MCoytvHYwFlJzYe7Z.6Tk3YU6ENCd5eyDZQ50VwZ0DCGqfvxKYPJ0Hb2l/\""
       ),
+      Field(
+        "host-key-directory", .scalar(Grammar.choice(HostKeyDirectory.self)),
+        """
+        Where a NixOS node keeps its ssh host key: in /etc/ssh, or in its `secrets-directory`. `deploy` copies an \
+        existing key there.
+        """, default: .value("ssh"), example: "secrets"),
     ])
 
   private static let passwordSecret = ObjectSchema(

@@ -69,12 +69,12 @@ struct NodeSettings {
         ))
     }
     if let directory = tree["secrets-directory"], let path = directory.scalarText,
-      let owner = ReservedPath.owner(of: path)
+      let owner = ReservedPath.owner(ofSecretPath: path)
     {
       report.add(
         Diagnostic(
           ProfileRules.reservedPath, "\(path) is \(owner)", at: directory.span,
-          help: "choose a directory in /etc or /var/lib"))
+          help: "choose a directory in /etc or /var/lib, or in /nix/persist if the root is in memory"))
     }
     return report
   }

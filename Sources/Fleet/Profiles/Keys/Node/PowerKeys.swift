@@ -64,7 +64,7 @@ extension NodeSettings {
   /// What is wrong with `power`, and each way in which the password of any BMC would reach the node.
   func powerReport(on node: Node) -> Report {
     var report: Report = powerKeysReport
-    var received: [Sourced<Name>] = (node.disk?.passphrases ?? []).map(\.secret)
+    var received: [Sourced<Name>] = node.diskSecrets.map(\.secret)
     for delivery in node.deliveries {
       guard let name = delivery.reference.declared, fleet.secrets[name]?.powerUse != nil else { continue }
       let reader: Credential? = node.services.flatMap(\.credentials).first { $0.path == delivery.path.value }

@@ -1,0 +1,15 @@
+fleet: {schema: 1, name: own-disks, imagegen: 0.6.0}
+release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
+networks:
+  lan: {cidr: 10.20.0.0/24, gateway: 10.20.0.1, dns: [10.20.0.1]}
+secrets:
+  disk: {kind: password, per: node}
+  recovery: {kind: password}
+  raw: {kind: key32}
+  token: {kind: password}
+inputs:
+  nixpkgs: {url: "github:NixOS/nixpkgs/nixos-26.11"}
+  disko: {url: "github:nix-community/disko/latest", follows: [nixpkgs]}
+defaults:
+  target: {nixos: "26.11"}
+  access: {authorized-keys: [ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIB6tWyKlR4FX9iA6TyKWAi1EFEq8hX1zLPHAAkFCDZZ4 operator@example]}
