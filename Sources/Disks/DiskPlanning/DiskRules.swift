@@ -9,7 +9,7 @@ public enum DiskRules {
     .longPartitionName, .unusedSetting, .wrongDiskCount, .diskTwice, .stateTooLarge, .unusablePassphrase,
     .impossibleHibernation, .reservedName, .wrongSizeWord, .fileSystemTooSmall, .unknownMountOption,
     .severalContents, .unknownContainer, .unbootable, .unreadableKey, .unmountedSwapFile, .plainSwap,
-    .unusableSystemMount, .unkeepableDisk, .deviceTwice, .deviceOutsidePlan,
+    .unusableSystemMount, .unkeepableDisk, .deviceTwice, .deviceOutsidePlan, .unusableKeyFile,
   ]
 }
 

@@ -110,24 +110,29 @@ extension DiskPlanner {
   /// Secrets that open disks, wherever they are named.
   static func checkPassphrases(_ request: DiskRequest, _ report: inout Report) {
     for encryption in request.passphrases {
-      let secret = encryption.secret
-      if encryption.scope == nil {
-        report.add(
-          Diagnostic(
-            .unusablePassphrase, "no secret named \(secret.value)", at: secret.span,
-            help: "declare it in fleet.yaml"))
-      } else if encryption.kind == .key32 {
-        report.add(
-          Diagnostic(
-            .unusablePassphrase, "\(secret.value) contains raw bytes, which cannot be typed at the console",
-            at: secret.span, help: "use a secret of kind password"))
-      } else if encryption.kind == .givenCertificate {
-        report.add(
-          Diagnostic(
-            .unusablePassphrase, "\(secret.value) is a certificate, not a passphrase", at: secret.span,
-            help: "use a secret of kind password"))
-      }
+      if let finding = checkSecret(encryption, mustBeTyped: true) { report.add(finding) }
     }
+  }
+
+  /// Returns the reason why a secret cannot open a disk, or `nil` if it can.
+  static func checkSecret(_ encryption: DiskRequest.Encryption, mustBeTyped: Bool) -> Diagnostic? {
+    let secret = encryption.secret
+    if encryption.scope == nil {
+      return Diagnostic(
+        .unusablePassphrase, "no secret named \(secret.value)", at: secret.span,
+        help: "declare it in fleet.yaml")
+    }
+    if encryption.kind == .key32, mustBeTyped {
+      return Diagnostic(
+        .unusablePassphrase, "\(secret.value) contains raw bytes, which cannot be typed at the console",
+        at: secret.span, help: "use a secret of kind password")
+    }
+    if encryption.kind == .givenCertificate {
+      return Diagnostic(
+        .unusablePassphrase, "\(secret.value) is a certificate, not a passphrase", at: secret.span,
+        help: "use a secret of kind password")
+    }
+    return nil
   }
 
   /// A way to unlock needs something that is locked.

@@ -66,6 +66,7 @@ public enum NodeBuilding {
     let plan = node.disk.map(DiskPlanner.plan)
     if let plan { report.merge(plan.report) }
     if let plan = plan?.value { report.merge(InstallationCheck.report(on: node, plan: plan)) }
+    if let check = KeyFileCheck(for: node) { report.merge(check.report) }
     report.merge(SystemMounts.report(on: node))
     report.merge(SystemNames.report(on: node))
     report.merge(EnclosedFiles.report(on: node, in: context.fleet))

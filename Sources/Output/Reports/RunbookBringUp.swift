@@ -177,8 +177,8 @@ struct RunbookBringUp {
   /// Which secret the console of an encrypted machine asks for.
   private func passphrases(_ page: inout Markdown) {
     let encrypted = facts.nodes.prefix(RunbookFacts.listLimit).flatMap { node in
-      (node.disk?.passphrases ?? []).compactMap { passphrase -> String? in
-        guard let scope = passphrase.scope else { return nil }
+      node.diskSecrets.compactMap { passphrase -> String? in
+        guard let scope = passphrase.scope, passphrase.kind != .key32 else { return nil }
         let option = scope == .node ? " --node \(node.name.value)" : ""
         return "\(node.name.value): `imagegen secrets show \(fleet)/\(passphrase.secret.value)\(option)`"
       }

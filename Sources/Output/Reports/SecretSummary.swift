@@ -13,6 +13,7 @@ extension SecretReference {
     case .certificateKey(let request): "private key of certificate \(request.name)"
     case .authorityCertificate(let name): "certificate of CA \(name)"
     case .givenCertificate(let name, _): "given certificate \(name)"
+    case .passphrase(let name, _): "passphrase \(name)"
     case .givenKey(let name, _): "private key of given certificate \(name)"
     case .variables(let variables):
       variables.map { "variable \($0.name) with secret \($0.secret)" }.joined(separator: ", ")

@@ -186,7 +186,7 @@ struct MachineSteps: Sendable {
   }
 
   private func awaitLogin() async throws(Objection) {
-    let isLocked: Bool = node.disk?.passphrases.isEmpty == false
+    let isLocked: Bool = node.hasDiskPassphrase
     if isLocked { request.tell("\(name): restarts; type its disk's passphrase at its console") }
     guard machine.work != .finish || !machine.isOff else {
       throw Objection(

@@ -37,7 +37,7 @@ struct BuiltSecrets {
     self.node = node.name.value
     let references = NodeBuilding.secrets(of: node)
     let sources = references.compactMapValues { SecretSource($0, of: node.name.value) }
-    let keys = (node.disk?.passphrases ?? []).map(\.secret.value)
+    let keys = node.diskSecrets.map(\.secret.value)
     guardingData = Set(
       references.compactMapValues(\.declared).filter {
         keys.contains($0.value) || inputs.context.fleet.secrets[$0.value]?.kind.value == .key32

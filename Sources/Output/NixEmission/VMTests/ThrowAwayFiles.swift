@@ -53,6 +53,8 @@ struct ThrowAwayFiles {
     case .givenKey(let name, let scope): return .init("key", given(name, scope).key)
     // sshd makes its own key.
     case .hostKey, .hostPublicKey, .clusterConfig: return nil
+    // Only an installer gets this.
+    case .passphrase: return nil
     }
   }
 
