@@ -6,10 +6,12 @@
 queued_jobs() { timeout 5 systemctl list-jobs --no-legend --plain --full 2>/dev/null | sed 's/^ *//; s/ *$//; s/  */ /g'; }
 new_jobs() { queued_jobs | grep -vxF -e "$earlier_jobs"; }
 
+is_scheduled() { timeout 5 systemctl show --property=TriggeredBy --value -- "$1" | grep -q '\.timer'; }
+
 # The units that the activation waits for. What a timer has started meanwhile is not one of them.
 starting_units() {
   new_jobs | sed -En 's/^[0-9]+ ([^ ]+) (start|reload) running$/\1/p' | while read -r unit; do
-    timeout 5 systemctl show --property=TriggeredBy --value -- "$unit" | grep -q '\.timer' || printf '%s\n' "$unit"
+    is_scheduled "$unit" || printf '%s\n' "$unit"
   done
 }
 
@@ -43,11 +45,13 @@ end_activation() {
   return 0
 }
 
-# The previous system would wait for the same jobs.
+# The previous system would wait for the same jobs. A job that a timer has queued stays, or its run would be lost.
 give_up() {
   late=$(starting_units) elapsed=$(($(uptime_seconds) - began))
   end_activation
-  new_jobs | sed -En 's/^([0-9]+) [^ ]+ start waiting$/\1/p' | xargs -r systemctl cancel 2>/dev/null
+  new_jobs | sed -En 's/^([0-9]+ [^ ]+) start waiting$/\1/p' | while read -r job unit; do
+    is_scheduled "$unit" || echo "$job"
+  done | xargs -r systemctl cancel 2>/dev/null
   [ -n "$late" ] || say ERROR 'the activation has not ended:' imagegen-deploy.service "still running after $elapsed s"
   [ -z "$late" ] || printf '%s\n' "$late" | while read -r unit; do
     say ERROR 'the activation has not ended:' "$unit" "still starting after $elapsed s"
