@@ -9,7 +9,8 @@ public() { ssh-keygen -y -P '' -f "$1" | cut -d ' ' -f 1,2; }
 # switch FILE: to the key that waits beside it.
 switch() {
   [ -e "$1.imagegen-new" ] || return 0
-  public "$1.imagegen-new" >"$1.pub"
+  # With its comment, it equals the file that `deploy` delivers to a NixOS node.
+  ssh-keygen -y -P '' -f "$1.imagegen-new" >"$1.pub"
   chmod 644 "$1.pub"
   sync "$1.imagegen-new" "$1.pub"
   mv -f "$1.imagegen-new" "$1"
