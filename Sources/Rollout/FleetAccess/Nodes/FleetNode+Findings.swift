@@ -66,17 +66,15 @@ extension FleetNode {
         help: (setting ?? "") + system.wrongMachineHelp)
     }
     let owner = answer.identity ?? answer.status?.release?.node
-    let mismatch: String? =
-      if let owner, owner != identity, owner != name.description {
-        "belongs to \(owner)"
-      } else if !system.runs(on: answer) {
-        "runs \(answer.system)"
-      } else {
-        nil
-      }
-    guard let mismatch else { return Report() }
+    if let owner, owner != identity, owner != name.description {
+      return finding(
+        RolloutRules.wrongNode, message: "is reached at a machine that belongs to \(owner)",
+        help: system.wrongMachineHelp
+          + "; if you have renamed that node, run `echo \(identity) >/etc/imagegen/node` on the machine")
+    }
+    guard !system.runs(on: answer) else { return Report() }
     return finding(
-      RolloutRules.wrongNode, message: "is reached at a machine that \(mismatch)",
+      RolloutRules.wrongNode, message: "is reached at a machine that runs \(answer.system)",
       help: system.wrongMachineHelp)
   }
 
