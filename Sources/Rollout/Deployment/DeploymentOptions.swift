@@ -77,7 +77,9 @@ public struct DeploymentOptions: Sendable {
   /// The code with which nodes switch without trial instances.
   public static let trialInstanceRule: String = StackRules.failedTwin.code.description
   /// The waivable rules that the tool checks, and that the installer does not know.
-  public static let toolRules: [String] = [validationRule, trialInstanceRule]
+  public static let toolRules: [String] = [
+    validationRule, trialInstanceRule, ActivationRules.newHostID.code.description,
+  ]
 
   /// The bounds of the default confirmation timeout, in seconds.
   private static let defaultTimeoutRange: ClosedRange<Int> = 120...86_400

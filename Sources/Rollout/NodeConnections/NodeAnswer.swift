@@ -38,6 +38,10 @@ public struct NodeAnswer: Hashable, Sendable {
   public let needsReboot: Bool
   /// SHA-256 of the secret files that exist, by path.
   public let secrets: [String: String]
+  /// SHA-256 of the private Ed25519 host key that a NixOS node uses, wherever that file is.
+  public let hostKeyDigest: String?
+  /// The partitions to which the running NixOS system writes GRUB.
+  public let efiPartitions: EFIPartitions
   /// The certificate files that exist, by path.
   public let certificates: [String: [UInt8]]
   /// What rollouts have done to it.
@@ -123,6 +127,8 @@ public struct NodeAnswer: Hashable, Sendable {
     let installed = (values["kernels"] ?? "").split(separator: " ").map(KernelRelease.init)
     needsReboot = values["reboot"] != nil || installed.contains { $0.updates(running) }
     secrets = files("secret", question.secrets).mapValues { String($0.prefix(64)) }
+    hostKeyDigest = values["nixos.host-key"].map { String($0.prefix(64)) }
+    efiPartitions = EFIPartitions(lines)
     certificates = files("certificate", question.certificates).compactMapValues {
       Base64.decode(Array($0.utf8))
     }

@@ -46,6 +46,25 @@ public enum ActivationRules {
     example: "nginx.service: Failed with result 'exit-code'.",
     instead: "repair it, or run systemctl reset-failed on the node if the failure is past")
 
+  public static let newHostID: Rule = Rule(
+    "RO187", "new-host-id-on-zfs",
+    finds: "A NixOS system with another host ID, for a node that uses ZFS.",
+    why: """
+      ZFS takes a pool that was last used under another ID for another machine's, so the next boot stops at the \
+      console. The default ID follows from the names of the fleet and the node, and changes with them.
+      """,
+    example: "node: db2  # was db1", instead: "node: db2\nhost-id: \"0a0b0c0d\"  # the ID that deploy prints")
+
+  public static let missingESP: Rule = Rule(
+    "RO188", "missing-esp",
+    finds: "A NixOS node that has not mounted an EFI system partition to which its system writes GRUB.",
+    why: """
+      NixOS fails to update the boot loader, and skips the remaining disks of a mirror. The node would restart its \
+      services, and then roll back.
+      """,
+    example: "node01 has not mounted the ESP at /boot-second",
+    instead: "systemctl start /boot-second  # on the node, once the disk is back")
+
   /// All of them, in order of code.
-  public static let all = [inhibited, otherSystem, dryRun, missingUnit, failingUnit]
+  public static let all = [inhibited, otherSystem, dryRun, missingUnit, failingUnit, newHostID, missingESP]
 }

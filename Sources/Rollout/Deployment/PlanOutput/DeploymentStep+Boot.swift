@@ -1,11 +1,17 @@
 internal import Diagnostics
 internal import Encodings
 internal import FleetAccess
+internal import FleetModel
 internal import NodeConnections
 
 extension DeploymentStep {
   /// The parts of the next NixOS system that need a reboot, if this step does not reboot.
   var pendingBootChanges: [String] { isTrialBoot || mayReboot ? [] : systemPreview?.bootChanges ?? [] }
+
+  /// The path to which the node copies its ssh host key before the switch. A user's own flake manages its keys itself.
+  var hostKeyDestination: String? {
+    node.profile.ownConfiguration == nil ? systemPreview?.hostKeyDestination : nil
+  }
 
   /// The remarks in the plan on a NixOS node's mounts, its reboot and its encrypted disks.
   var bootNotes: [String] {

@@ -42,6 +42,7 @@ struct PlanChecker {
       sequenceFindings,
       checkCheckout(after: sequenceFindings),
       ActivationCheck(plan: plan, suggestions: suggestions).report,
+      NextBootCheck(plan: plan, suggestions: suggestions).report,
       KeptLineCheck(plan: plan, suggestions: suggestions).report,
       MoveCheck(plan).report(in: fleet, suggestions: suggestions),
       checkNewAddresses(),

@@ -141,12 +141,14 @@ struct SecretDelivery: Sendable {
       return names.isEmpty ? nil : "\(change.rawValue) \(names.joined(separator: ", "))"
     }
     if keepsHostKey { cells.append("keeps its own host key") }
+    if let path = step.hostKeyDestination { cells.append("copies its host key to \(terminalSafe(path))") }
     return cells
   }
 
   var json: JSONValue {
     let changes = Change.allCases.map { JSONValue.Member($0.rawValue, .strings(secretNames(for: $0))) }
-    return .object(changes + [JSONValue.Member("keepsHostKey", .bool(keepsHostKey))])
+    let hostKeyCopy = step.hostKeyDestination.map { [JSONValue.Member("copiesHostKeyTo", .string($0))] } ?? []
+    return .object(changes + [JSONValue.Member("keepsHostKey", .bool(keepsHostKey))] + hostKeyCopy)
   }
 
   private var keepsHostKey: Bool { step.sendsSecrets && node.secrets.keepsHostKey(given: step.answer) }
@@ -154,7 +156,8 @@ struct SecretDelivery: Sendable {
   /// Returns the sorted names of the secrets with this kind of change. A rename reads "OLD to NEW".
   private func secretNames(for change: Change) -> [String] {
     // The secrets in a service's variables are named by their own files.
-    let listedFiles = files.filter { $0.stored != nil || $0.source == nil }
+    var listedFiles = files.filter { $0.stored != nil || $0.source == nil }
+    if step.hostKeyDestination != nil { listedFiles.removeAll { $0.role == .hostKey } }
     switch change {
     case .adds:
       let renamedPaths = renamedSecrets.map(\.file.path)

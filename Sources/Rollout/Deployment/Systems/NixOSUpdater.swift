@@ -12,9 +12,13 @@ struct NixOSUpdater: NodeUpdater {
 
   let bytesToStage: Int = 0
 
-  /// Protects the new NixOS system from Nix's garbage collection. Planning has already copied it to the node.
+  /// Protects the new NixOS system from Nix's garbage collection, and copies the host key to where that system
+  /// expects it. Planning has already copied the system to the node.
   func stage() async throws(ConnectionFailure) -> Outcome {
-    try await shell.run(.nixos(["keep", step.targetDigest]), on: host)
+    let outcome = try await shell.run(.nixos(["keep", step.targetDigest]), on: host)
+    guard outcome.isDone, step.hostKeyDestination != nil else { return outcome }
+    return try await shell.run(
+      .nixos(["copy_host_keys", "/run/current-system", step.targetDigest]), on: host)
   }
 
   /// Returns the command that delivers the secrets, and activates the system or reboots into it.

@@ -77,11 +77,11 @@ public struct DeliveredSecrets: Sendable {
   }
 
   /// Returns whether the node has a host key that differs from the store's. Such a key is kept, because
-  /// other tools may decrypt their secrets with it.
+  /// other tools may decrypt their secrets with it. It may still be in another directory than the profile's.
   public func keepsHostKey(given answer: NodeAnswer?) -> Bool {
     files.contains { file in
       file.role == .hostKey && file.stored?.isPrivate == true
-        && answer?.secrets[file.path].map { $0 != file.digest } == true
+        && [answer?.secrets[file.path], answer?.hostKeyDigest].contains { $0 != nil && $0 != file.digest }
     }
   }
 

@@ -9,7 +9,7 @@ extension NodeShell {
   static func nixosScript(checks: [String: [ScriptProbe]] = [:]) -> String {
     [
       Resource.blank, Resource.nixosSystem, Resource.nixosLease, ScriptProbe.script,
-      Resource.pruneLinks, Resource.nixosActivation,
+      Resource.pruneLinks, Resource.nixosActivation, Resource.nixosIdentity,
       Resource.nixosSwitch, Resource.nixosBootLoader, Resource.nixosTrial, ScriptProbe.functions(checks),
       callingArguments,
     ].joined()

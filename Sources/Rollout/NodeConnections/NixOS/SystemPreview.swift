@@ -48,6 +48,11 @@ public struct SystemPreview: Hashable, Sendable {
   public let directories: [String]
   /// Those of the units in question that the system does not have.
   public let missingUnits: [String]
+  /// The path at which the system expects the node's ssh host key, if the running system has it elsewhere.
+  public let hostKeyDestination: String?
+  /// The change of the host ID, if that may keep the node from importing its ZFS pools.
+  public let hostIDChange: HostIDChange?
+  public let efiPartitions: EFIPartitions
 
   /// `nil` if the node does not have the system.
   init?(_ output: [UInt8]) {
@@ -59,6 +64,9 @@ public struct SystemPreview: Hashable, Sendable {
     (bootChanges, missingUnits) = (lists["reboot"] ?? [], lists["lacks"] ?? [])
     (mounts, hasLockedDisks) = (Set(lists["mounts"] ?? []).sorted(), values["disks"] != nil)
     directories = lists["directory"] ?? []
+    hostKeyDestination = values["host-key.destination"]
+    hostIDChange = HostIDChange(answer)
+    efiPartitions = EFIPartitions(answer)
     addedUnits = Set(lists["adds"] ?? []).sorted()
     (bootsOnce, countsDown) = (values["boots"] != nil, values["counts"] != nil)
     // As NixOS does it: only what both systems name counts.

@@ -1,5 +1,6 @@
 #!/bin/sh
-# Having systemd-boot or GRUB start a system once. Entries are found by their `init=`: their names differ between releases.
+# The boot loader: whether it can be updated, and having systemd-boot or GRUB start a system once.
+# Entries are found by their `init=`: their names differ between releases.
 
 has_systemd_boot() {
   set -- /sys/firmware/efi/efivars/LoaderInfo-4a67b082-0a4c-41cf-b6c7-440b29bb8c4f
@@ -45,6 +46,38 @@ set_next_entry() {
     grep -sv -e '^#' -e '^next_entry=' "$1/grubenv"
     printf '%1024s' '' | tr ' ' '#'
   } 2>/dev/null | head -c 1024 | replace "$1/grubenv"
+}
+
+# grub_setting FILE NAME: prints a value from the XML that NixOS passes to its installer of GRUB.
+grub_setting() { sed -n "/<attr name=\"$2\">/{n;s/.* value=\"\([^\"]*\)\".*/\1/p;}" "$1"; }
+
+# grub_configurations SYSTEM: prints the path of that XML for each of its `mirroredBoots`, and nothing without GRUB.
+grub_configurations() {
+  grep -aos "/[^ '\"]*-install-grub\.sh" "$1/bin/switch-to-configuration" | sort -u |
+    xargs -r grep -ho '/[^ ]*-grub-config\.xml'
+}
+
+# is_grub_installed XML: whether NixOS has a record of this GRUB, and so does not run grub-install. Older records name no path.
+is_grub_installed() {
+  set -- "$(grub_setting "$1" bootPath)/grub/state" "$(grub_setting "$1" grubEfi)"
+  [ -s "$1" ] && { grep -qF "\"$2\"" "$1" || ! grep -q grubEfi "$1"; }
+}
+
+has_mount() { mounts "$1" | cut -d ' ' -f 1 | grep -qxF -e "$2"; }
+
+# describe_esps RUNNING-SYSTEM SYSTEM: prints lines for `EFIPartitions`. grub-install refuses a directory that is not on FAT,
+# and NixOS then fails. A switch mounts the partitions that are new in the system.
+describe_esps() {
+  grub_configurations "$2" | while read -r xml; do
+    [ "$(grub_setting "$xml" efiSupport)" = true ] || continue
+    esp=$(grub_setting "$xml" efiSysMountPoint)
+    if mountpoint -q "$esp" || [ "$(stat -f -c %T "$esp" 2>/dev/null)" = msdos ] || is_grub_installed "$xml" ||
+      { has_mount "$2" "$esp" && ! has_mount "$1" "$esp"; }; then
+      printf 'esp.available %s\n' "$esp"
+    else
+      printf 'esp.missing %s\n' "$esp"
+    fi
+  done
 }
 
 can_boot_once() { has_systemd_boot || has_writing_grub; }

@@ -58,6 +58,8 @@ describe() {
   ! is_unconfirmed || echo "nixos.unconfirmed $(seconds_left)"
   boot_changes /run/current-system
   directories nixos.directory /run/current-system
+  describe_host_key
+  describe_esps /run/current-system /run/current-system
   describe_lease
   describe_units "$@"
 }
@@ -106,6 +108,8 @@ preview() {
   boot_changes "$system"
   { mounts /run/current-system | sort -u; mounts "$system" | sort -u; } | sort | uniq -u | sed -n 's/^\([^ ]\+\) .*/mounts \1/p'
   ! may_have_locked_disks || echo 'disks locked'
+  preview_identity "$system"
+  describe_esps /run/current-system "$system"
   # The dry run is silent about new units.
   for link in "$system"/etc/systemd/system/*.target.wants/*; do
     [ ! -e "$link" ] || [ -e "/run/current-system${link#"$system"}" ] || printf 'adds %s\n' "${link##*/}"

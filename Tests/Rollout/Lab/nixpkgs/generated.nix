@@ -16,6 +16,7 @@ let
     node:
     let
       read = path: readFile (results + "/${node}/${path}");
+      setting = file: pattern: head (concatLists (filter isList (split pattern (read "../flake/nodes/${node}/${file}"))));
       etc = files (results + "/${node}/files/etc");
       # The restart triggers: the files that a unit names.
       triggers = text: hashString "sha256" (toString (map (file: read "files/etc/${file}") (filter (file: has "/etc/${file}" text) etc)));
@@ -23,6 +24,9 @@ let
     {
       imports = map (file: results + "/flake/nodes/${node}/own/${file}") (files (results + "/flake/nodes/${node}/own"));
       networking.hostName = node;
+      networking.hostId = setting "network.nix" ''hostId = "([0-9a-f]+)"'';
+      # A test's own module may turn this into sshd's configuration.
+      services.openssh.hostKeyPath = setting "configuration.nix" ''path = "([^"]*/ssh_host_ed25519_key)"'';
       environment.etc = forEach etc (file: { text = read "files/etc/${file}"; });
       system.activationScripts.accounts = "systemd-sysusers; [ ! -e /etc/tmpfiles.d/imagegen.conf ] || systemd-tmpfiles --create imagegen.conf";
       systemd.units = forEach (names (results + "/${node}/units")) (unit: rec {

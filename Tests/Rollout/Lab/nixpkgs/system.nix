@@ -82,6 +82,13 @@ let
   # nixos/modules/config/system-path.nix gives its own programs the priority 8, so that any package of the default 5 replaces them.
   ranks = partition (package: package.meta.priority or 5 < 8) config.environment.systemPackages;
   link = map (package: "ln -sf ${package}/bin/* $out/sw/bin");
+  littleEndian = digits: concatStringsSep "" (map (start: "\\x${substring start 2 digits}") [ 6 4 2 0 ]);
+  # nixos/modules/system/boot/loader/grub/grub.nix passes one file of settings for each boot partition. Nothing runs this script.
+  installBootLoader = toFile "install-grub.sh" (lines (map (boot: "install-grub.pl ${toFile "grub-config.xml" (toXML {
+    bootPath = boot.path;
+    efiSysMountPoint = boot.path;
+    efiSupport = true;
+  })}") config.boot.loader.grub.mirroredBoots));
   toplevel = derivation {
     name = "nixos-system-${config.networking.hostName}";
     system = "x86_64-linux";
@@ -106,6 +113,10 @@ let
     ++ map (source: ''
       printf '#!/bin/sh\nexec cat %s >>"$1"\n' ${source} >$out/append-initrd-secrets; chmod +x $out/append-initrd-secrets
     '') (attrValues (config.boot.initrd.secrets or { }))
+    ++ (if config.networking ? hostId then [ "printf '${littleEndian config.networking.hostId}' >$out/etc/hostid" ] else [ ])
+    ++ (if config.boot ? loader then [
+      "chmod +w $out/bin/switch-to-configuration; echo '# INSTALL_BOOTLOADER=${installBootLoader}' >>$out/bin/switch-to-configuration"
+    ] else [ ])
     ++ link ranks.wrong
     ++ [ "for name in awk bash curl flock gzip hostname sh sync tar test; do ln -sfn /usr/bin/$name $out/sw/bin/$name; done" ]
     ++ link ranks.right
