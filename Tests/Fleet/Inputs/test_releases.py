@@ -33,6 +33,25 @@ class Releases(ProjectCase):
         self.follow_help(said)
         self.assertNotIn("[NX", self.user.run("IMAGEGEN_TODAY=2027-06-30 imagegen check plasmacloud"))
 
+    def test_no_starter_or_example_follows_an_unsupported_release(self) -> None:
+        fleets = [file.parent for file in (pathlib.Path(__file__).resolve().parents[3] / "profiles").rglob("fleet.yaml")]
+        self.assertGreater(len(fleets), 30)
+        for fleet in [self.fleet, *fleets]:
+            said = self.user.shell(f"IMAGEGEN_TODAY=2027-06-30 imagegen check --profiles {fleet}")
+            self.assertIn(said.returncode, (0, 1), said.stderr)
+            self.assertNotIn(b"NX045", said.stdout + said.stderr, fleet)
+
+    def test_a_fleet_without_inputs_stays_on_its_release_until_it_follows_the_help(self) -> None:
+        self.profile.write_text(re.sub(r"(?m)^inputs:\n(  .*\n)+", "", self.profile.read_text()).replace('"26.11"', '"25.11"'))
+        self.user.run("imagegen build shop")
+        flake = (self.user.path / "out/shop/flake/flake.nix").read_text()
+        self.assertEqual(re.findall(r'"(github:.*)"', flake), ["github:nix-community/disko/latest", "github:NixOS/nixpkgs/nixos-25.11"])
+        said = self.user.run("imagegen check")
+        said = said[said.index("[NX045]"):]
+        self.profile.write_text(self.profile.read_text() + re.search(r"add the line `(.*?)` to fleet.yaml", said)[1] + "\n")
+        self.follow_help(said)
+        self.assertNotIn("[NX", self.user.run("imagegen check; imagegen build shop; grep nixos-26.11 out/shop/flake/flake.lock"))
+
     def test_an_upgrade_moves_nixpkgs_and_systemd_but_not_the_state_version(self) -> None:
         self.user.edit('  target: {nixos: "26.11"}\n', "")
         self.user.edit("nixos-26.11", "nixos-25.11")

@@ -18,10 +18,15 @@ public struct ReleaseSupport {
   public func report(on fleet: Fleet) -> Report {
     guard let nixpkgs = fleet.nixpkgs, let release = fleet.nixosRelease else { return Report() }
     let place = (nixpkgs.branch ?? nixpkgs.url).span
+    let input = "nixpkgs: {url: \"github:NixOS/nixpkgs/nixos-\(current)\"}"
     let edit =
-      place == nil
-      ? "add `nixpkgs: {url: \"github:NixOS/nixpkgs/nixos-\(current)\"}` to `inputs`"
-      : "change \(release) to \(current) here"
+      if place != nil {
+        "change \(release) to \(current) here"
+      } else if fleet.inputs.isEmpty {
+        "add the line `inputs: {\(input)}` to fleet.yaml"
+      } else {
+        "add `\(input)` to `inputs`"
+      }
     let name = fleet.name.value
     return report(
       on: release, at: place ?? fleet.name.span,
