@@ -20,6 +20,8 @@ public struct FleetBuild {
     public fileprivate(set) var secrets = SecretOmissions()
     /// What at least one of the nodes got.
     public fileprivate(set) var outputs: Set<Output> = []
+    /// Whether at least one NixOS node got a bundle.
+    public fileprivate(set) var hasNixOSBundle: Bool = false
     public fileprivate(set) var bootImages: BootImageSummary = .init()
     /// The commands of the nodes that nixos-anywhere can install, in no particular order.
     public fileprivate(set) var installCommands: [NixOSAnywhereCommand] = []
@@ -163,6 +165,7 @@ public struct FleetBuild {
           shared.written += built.flake
           if let node = built.node {
             outcome.outputs.formUnion(node.outputs)
+            if node.target.isNixOS, node.outputs.contains(.bundle) { outcome.hasNixOSBundle = true }
             if node.outputs.contains(.nixos), let command = NixOSAnywhereCommand(for: node) {
               outcome.installCommands.append(command)
             }
