@@ -32,6 +32,15 @@ struct RunbookNixOSAnywhere {
       With an encrypted store, the first build writes the decrypted secrets to `out`, and the last one removes them. \
       `imagegen build \(fleet)/NODE` prints the commands for any single node.
       """)
+    let netbootNodes = nodes.filter { $0.outputs.contains(.netboot) }.map { "\(fleet)/\($0.name.value)" }
+    if !netbootNodes.isEmpty {
+      page.paragraph(
+        """
+        An installed machine still asks the network first. If you have published it to a boot server, send it to its \
+        disk, and restart it if it already waits in the boot image:
+        """)
+      page.commands(netbootNodes.map { "imagegen boot installed \($0) --to /srv/pxe" })
+    }
     for node in nodes {
       guard let link = node.linkLostAfterKexec else { continue }
       page.paragraph(
