@@ -13,6 +13,8 @@ class Basics(LabCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
+        # The test connects from outside the network of the peers.
+        cls.lab.edit("services/nats.yaml", r"4222, from: \[peers\]", "4222, from: [peers, clients]")
         cls.lab.pin()
         cls.lab.deploy()
 

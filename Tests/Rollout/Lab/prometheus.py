@@ -18,6 +18,9 @@ class Targets(StackCase):
         return {series["metric"]["instance"].removesuffix(":9100") for series in found}
 
     def test_every_node_is_measured_and_a_new_one_after_a_reload(self):
+        # The test connects from outside the network of the peers.
+        self.stack.release(("services/metrics.yaml", "from: [peers]", "from: [clients]"))
+        self.stack.deploy()
         eventually(lambda: self.measured() == set(NODES.values()))
         before = self.starts("prometheus"), self.starts("prometheus-node-exporter")
         self.assertEqual([len(starts) for starts in before], [1, 3])

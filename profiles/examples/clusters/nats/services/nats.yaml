@@ -6,7 +6,8 @@ command: [{program: server}, --config, {file: config}]
 start: {type: simple, estimate: 3s, restart: always}
 limits: {nofile: 65536}
 ports:
-  client: {tcp: 4222, from: [peers, clients]}
+  # NATS asks for no login here. Add `authorization` to its configuration before you admit `clients`.
+  client: {tcp: 4222, from: [peers]}
   route: {tcp: 6222, network: lan, from: [peers]}
   monitor: {tcp: 8222, network: lan, from: [peers]}
 state: {jetstream: 1GiB}
