@@ -4,7 +4,7 @@ internal import FleetModel
 /// The starter fleet of machines that imagegen installs: NixOS on disks that it partitions, with a service from nixpkgs.
 enum NixOSStarter {
   static let texts = Starter.Texts(
-    fleet: fleetFile, service: ("etcd", serviceFile), role: roleFile, node: nodeFile)
+    fleet: fleetFile, service: ("metrics", serviceFile), role: roleFile, node: nodeFile)
 
   private static let fleetFile = """
     # Settings of the whole fleet. `imagegen check` reports mistakes, with line and column;
@@ -17,9 +17,9 @@ enum NixOSStarter {
     networks:
       lan: {cidr: 10.10.0.0/24, gateway: 10.10.0.1, dns: [10.10.0.1], names: hosts-file}
 
-    # The voters. Three tolerate the loss of one.
-    groups:
-      etcd: {service: etcd, voters: [node01, node02, node03]}
+    # For a service that forms a cluster, name its voters. Three tolerate the loss of one.
+    # groups:
+    #   store: {service: store, voters: [node01, node02, node03]}
 
     # What the machines are built from. `imagegen pin FLEETNAME` writes the commits to flake.lock,
     # so that each build gives the same system. Run it again to get updates.
@@ -37,8 +37,8 @@ enum NixOSStarter {
       # agenix: {url: "github:ryantm/agenix", follows: [nixpkgs]}
 
     # Default settings for every node. Roles and nodes can override them.
+    # The firewall is on: it opens ssh, and the ports of each service for those in their `from`.
     defaults:
-      mode: bootstrap
       # The state version: the release of the installation. It stays when nixpkgs moves on.
       target: {nixos: "\(NixOSRelease.newest)"}
       # The content of ~/.ssh/id_ed25519.pub, for example. Without a key nobody could log in.
@@ -48,37 +48,23 @@ enum NixOSStarter {
 
   private static let serviceFile = """
     # One service: imagegen generates its unit and the firewall from this file.
-    service: etcd
-    description: Key-value store
+    # This one reports the machine's load, memory and disks for Prometheus. It stores and changes nothing.
+    service: metrics
+    description: Metrics of the machine
     program:
       # A package of nixpkgs. Programs of your own need payload and sha256.
-      server: {nix: "nixpkgs#etcd", executable: etcd}
-    command:
-      - {program: server}
-      - --name
-      - {node: name}
-      - --data-dir
-      - {state: data}
-      - --listen-client-urls
-      - {address: api, as: "http://0.0.0.0:{port}"}
-      - --advertise-client-urls
-      - {address: api, as: "http://{address}:{port}"}
-      - --listen-peer-urls
-      - {address: raft, as: "http://{address}:{port}"}
-      - --initial-advertise-peer-urls
-      - {address: raft, as: "http://{address}:{port}"}
-      - --initial-cluster
-      # The same list on every node, generated from the group.
-      - {each: etcd, port: raft, as: "{name}=http://{address}:{port}", join: ","}
-    start: {estimate: 3s}
+      server: {nix: "nixpkgs#prometheus-node-exporter", executable: node_exporter}
+    # References such as {listen: http} are filled in for each node; see `imagegen explain references`.
+    command: [{program: server}, --web.listen-address, {listen: http}]
     ports:
-      api: {tcp: 2379, from: [peers, clients]}
-      raft: {tcp: 2380, network: lan, from: [peers]}
-    state: {data: 8GiB}
+      # The exporter has no password, so the firewall admits only `peers`: the hosts of the node's networks.
+      # `clients` would admit anyone, and `local` only the node itself.
+      http: {tcp: 9100, from: [peers]}
+    # The service runs as a user of its own, and cannot write to the system.
     sandbox: {preset: network-daemon}
     health:
-      live: {tcp: api}
-      ready: {http: api, path: /health, quorum: etcd}
+      # A node that fails this health check after an update rolls back.
+      ready: {http: http, path: /metrics}
 
     """
 
@@ -86,7 +72,7 @@ enum NixOSStarter {
     # Settings that several nodes share.
     role: server
     # With `+`, the services of all roles of a node add up.
-    services+: [etcd]
+    services+: [metrics]
 
     """
 

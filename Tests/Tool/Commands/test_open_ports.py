@@ -53,8 +53,8 @@ ports: {{http: {{tcp: 8000, {port}}}}}
                      sed -i "s|<YOUR_SSH_PUBLIC_KEY>|$(cat key.pub)|" profiles/shop/fleet.yaml
                      echo 'firewall: false' >>profiles/shop/nodes/node02.yaml""")
         self.assertEqual(self.findings("FL114"), [])
-        self.assertEqual(self.reach("shop/node01", 2380), ["10.10.0.0/24", "firewall"])
-        self.assertEqual(self.reach("shop/node02", 2380), OPEN)
+        self.assertEqual(self.reach("shop/node01", 9100), ["10.10.0.0/24", "firewall"])
+        self.assertEqual(self.reach("shop/node02", 9100), OPEN)
         self.assertRegex(self.type("cat out/shop/index.html"), r"(?s)Nodes without a firewall.*<td[^>]*>node02</td>")
 
     def test_the_firewall_of_a_starter_closes_only_its_private_ports(self):

@@ -39,8 +39,12 @@ enum InitCommand {
     ignore(session)
     let folder = shellWord(new.folder)
     if session.arguments.flag("nixos") {
+      let fleet = [new.name] + profilesOption(for: new.folder).map(shellWord)
       session.tell("next, put your SSH public key into \(folder)/fleet.yaml: nobody else can log in")
-      session.tell("next, run `imagegen pin \(new.name) --profiles \(folder)` to lock nixpkgs and disko")
+      session.tell("next, describe your machines in \(folder)/nodes")
+      session.tell(
+        "next, run `\(OfferedCommand(.secrets, fleet))` to create the host keys and the release key")
+      session.tell("next, run `\(OfferedCommand(.pin, fleet))` to lock nixpkgs and disko")
     }
     session.tell(
       "next, run `imagegen check --profiles \(folder)` and `\(imagegen: .build, "--all", "--profiles", folder)`"
