@@ -15,8 +15,12 @@ public enum BundleFormat {
   public static let restoreIdentifier: String = "imagegen.bundle/3"
   /// The same for one with a strict library search, a probe that follows redirects, or kept mounts.
   public static let strictIdentifier: String = "imagegen.bundle/4"
+  /// The same for one with `NixOSRequirements`.
+  public static let nixOSIdentifier: String = "imagegen.bundle/5"
   /// All that this version reads.
-  public static let identifiers: [String] = [identifier, treeIdentifier, restoreIdentifier, strictIdentifier]
+  public static let identifiers: [String] = [
+    identifier, treeIdentifier, restoreIdentifier, strictIdentifier, nixOSIdentifier,
+  ]
   /// Name of the second member: what is installed and what it needs.
   public static let manifestName = "manifest.json"
   /// Name of the third member, if the bundle is signed.

@@ -395,6 +395,8 @@ public struct BundleManifest: Sendable {
   /// In any order.
   public var attestations: [Attestation] = []
   public var host: HostChanges = HostChanges()
+  /// What the system of a NixOS node must have.
+  public var nixOSRequirements: NixOSRequirements?
 
   /// Makes a manifest of nothing.
   public init(

@@ -12,14 +12,13 @@ extension BundleManifest {
     var others = self
     others.files.removeAll { !Self.isPlain($0.path) }
     others.host.madeFiles.removeAll { !Self.isPlain($0) }
+    others.nixOSRequirements?.programs.removeAll { !Self.isPlain($0) }
     for index in units.indices {
       others.units[index].conduct?.reads.removeAll { !Self.isPlain($0) }
       others.units[index].conduct?.reloads?.removeAll { !Self.isPlain($0) }
     }
-    guard
-      (others.files.count == files.count ? bytes : others.json.compact).allSatisfy({ (32...126).contains($0) }
-      )
-    else { throw .text }
+    let isASCII = { (text: [UInt8]) in text.allSatisfy { (32...126).contains($0) } }
+    guard isASCII(bytes) || isASCII(others.json.compact) else { throw .text }
     return bytes
   }
 
@@ -28,6 +27,7 @@ extension BundleManifest {
 
   /// The earliest format that can hold it.
   public var format: String {
+    if nixOSRequirements != nil { return BundleFormat.nixOSIdentifier }
     let followsRedirects = units.contains { unit in
       [unit.live, unit.ready, unit.leader].contains { $0?.followsRedirects == true }
     }
@@ -89,6 +89,7 @@ extension BundleManifest {
       "mem_bytes": memory > 0 ? .integer(memory) : nil,
       "strict_libraries": hasStrictLibrarySearch ? .bool(true) : nil,
       "commands": .strings(commands.sorted()),
+      "nixos": nixOSRequirements?.json,
       "kernel": .object([
         "modules": .strings(kernelModules.sorted()), "sysctl": .strings(kernelSettings.sorted()),
       ]),

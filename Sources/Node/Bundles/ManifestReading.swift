@@ -42,6 +42,9 @@ extension BundleManifest {
     let kernel = try requires.object("kernel")
     if requires.value["mem_bytes"] != nil { memory = try requires.count("mem_bytes") }
     hasStrictLibrarySearch = requires.value["strict_libraries"] != nil
+    if requires.value["nixos"] != nil {
+      nixOSRequirements = try NixOSRequirements(try requires.object("nixos"))
+    }
     commands = try requires.texts("commands")
     kernelModules = try kernel.texts("modules")
     kernelSettings = try kernel.texts("sysctl")

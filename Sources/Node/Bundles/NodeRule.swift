@@ -56,6 +56,7 @@ public enum NodeRule: String, CaseIterable, Sendable {
   case droppedPort = "ND064"
   case lackingData = "ND065"
   case occupiedData = "ND066"
+  case managedByNixOS = "ND067"
 
   /// The status that the installer ends with where the rule refuses.
   public var code: ExitCode {
@@ -64,7 +65,7 @@ public enum NodeRule: String, CaseIterable, Sendable {
     case .key: .key
     case .floor: .rollbackFloor
     case .digest: .digest
-    case .node, .processor, .system: .wrongNode
+    case .node, .processor, .system, .managedByNixOS: .wrongNode
     case .loader, .library, .symbols, .librarySearch: .elf
     case .command, .account, .kernel, .package: .missingFeature
     case .bytes, .inodes, .mountOptions, .memory: .space

@@ -32,7 +32,7 @@ extension NodeRule {
       .foreignUnit, .mask, .unitProgram, .environmentFile, .variable, .unitAccount, .loadedCode, .validity,
       .secretMode, .clockSource, .date, .peerName, .quorum, .otherSet, .ownFolder, .diskLayout,
       .orderingCycle, .droppedPort,
-      .memory, .package, .oneWay, .unfitSecret, .formerKey, .firstKey, .foreignData:
+      .memory, .package, .oneWay, .unfitSecret, .formerKey, .firstKey, .foreignData, .managedByNixOS:
       .asTold
     }
   }

@@ -75,6 +75,7 @@ public enum BundleEmission {
     }
     manifest.host.quadletUnits = node.existingUnits.filter(build.quadletUnits.contains)
     manifest.units = BundleUnits(node: node, table: units).units(in: manifest)
+    manifest.nixOSRequirements = BundleManifest.NixOSRequirements(for: node, units: units)
     let statements = BundleAttestations(
       node: node, fleet: fleet, files: manifest.files, toolVersion: build.toolVersion,
       inputs: build.inputs)

@@ -1,8 +1,8 @@
 public import Bundles
 import Diagnostics
 import Digests
-public import FleetModel
 import Encodings
+public import FleetModel
 
 /// What a node must have for its bundle, as the manifest says it.
 struct BundleRequirements {
@@ -20,11 +20,7 @@ struct BundleRequirements {
     manifest.commands = node.requiredCommands
     manifest.kernelModules = Set(node.kernelModules.map(\.value)).sorted()
     manifest.kernelSettings = Set(node.sysctl.map(\.key)).sorted()
-    manifest.mounts = (node.disk.map { $0.layout.value == .custom ? $0.mountedVolumes : $0.volumes } ?? [])
-      .map { volume in
-        let bytes: UInt64 = if case .bytes(let count) = volume.size.value { count.bytes } else { 0 }
-        return BundleManifest.Mount(path: volume.mountPoint.value, format: volume.format.value, bytes: bytes)
-      }
+    manifest.mounts = mounts
     manifest.secrets = node.deliveries.map { delivery in
       BundleManifest.Secret(
         path: delivery.path.value.relative, mode: delivery.mode.bits,
@@ -59,6 +55,16 @@ struct BundleRequirements {
         votes: membership.votes)
     }
     return manifest
+  }
+
+  /// The file systems that must be mounted. On NixOS, they include those of further disks.
+  private var mounts: [BundleManifest.Mount] {
+    guard let disk = node.disk else { return [] }
+    let volumes = node.target.isNixOS || disk.layout.value == .custom ? disk.mountedVolumes : disk.volumes
+    return volumes.map { volume in
+      let bytes: UInt64 = if case .bytes(let count) = volume.size.value { count.bytes } else { 0 }
+      return BundleManifest.Mount(path: volume.mountPoint.value, format: volume.format.value, bytes: bytes)
+    }
   }
 
   /// Only such a bundle asks for the strict library search, so that earlier installers can still read the others.

@@ -487,6 +487,16 @@ extension NodeRule {
         why: "The services would go live without their data, and their next backup would become the latest.",
         example: "imagegen deploy web1  # on a new server",
         instead: "imagegen deploy web1 --restore\nimagegen deploy web1 --start-empty  # on the first day")
+    case .managedByNixOS:
+      NodeManual(
+        "ND067", "installed-by-nixos",
+        finds: "An `install` or `stage` of a bundle whose files NixOS already provides from the Nix store.",
+        why: """
+          The units would still run the programs in the Nix store, and the next boot would restore NixOS's links. \
+          The bundle of a NixOS node is for `imagegen-install verify` and `check`.
+          """,
+        example: "imagegen-install install node01-0.1.0.tar  # on NixOS",
+        instead: "imagegen deploy node01")
     case .occupiedData:
       NodeManual(
         "ND066", "restore-would-be-skipped",

@@ -28,6 +28,15 @@ struct BundleChecks {
     return CheckVerdict.report(findings, in: context)
   }
 
+  /// Compares a NixOS system with its bundle, logs the findings, and returns whether the node accepts the bundle.
+  func runForNixOS() throws(InstallerError) -> CheckVerdict {
+    let inspection = Inspection(
+      of: incoming, active: try context.releases.loadActive(), newSecrets: newSecrets, isStaged: isStaged,
+      purpose: .nixOSComparison)
+    try inspection.runNixOSChecks()
+    return CheckVerdict.report(inspection.findings, in: context)
+  }
+
   /// Returns an inspection of the bundle in which no check has run yet.
   func makeInspection(active: InstalledRelease?) -> Inspection {
     Inspection(of: incoming, active: active, newSecrets: newSecrets, isStaged: isStaged)

@@ -8,7 +8,7 @@ final class CapacityChecks: NodeCheck {
   private static let metadataOverhead: Int = 16
 
   func run() throws(InstallerError) {
-    if !inspection.isStaged {
+    if inspection.purpose == .installation, !inspection.isStaged {
       let units = manifest.files.filter { $0.path.hasPrefix(NodePaths.unitDirectory) }
       let otherFiles = manifest.files.filter { !$0.path.hasPrefix(NodePaths.unitDirectory) }
       try checkSpace(at: NodePaths.releases, for: otherFiles, describedAs: "the release")

@@ -5,6 +5,8 @@ internal import InstallerCalls
 
 /// Checks that the secrets are present and private, and that the certificates are valid and those of the build.
 final class CertificateChecks: NodeCheck {
+  private var isNixOSComparison: Bool { inspection.purpose == .nixOSComparison }
+
   /// Runs the checks. Renewed certificates are newer than the bundle, so their fingerprints are not compared.
   func run(isRenewal: Bool = false) throws(InstallerError) {
     let accounts = try Accounts(tree)
@@ -15,7 +17,8 @@ final class CertificateChecks: NodeCheck {
       if !isRenewal, let fingerprint = secret.fingerprint, Self.fingerprint(of: text) != fingerprint {
         addFinding(
           .certificate, "the certificate is not the one that the bundle was built with", subject: secret.path,
-          help: "pass the secrets of the same build with --secrets")
+          help: isNixOSComparison
+            ? NixOSChecks.deployHelp : "pass the secrets of the same build with --secrets")
       }
       if !secret.isPrivate { checkValidityPeriod(of: text, at: secret.path) }
     }
@@ -35,10 +38,14 @@ final class CertificateChecks: NodeCheck {
     if let active, active.secrets.contains(secret.path) {
       return try tree.read(NodePaths.stored(secret.path, in: active.id), limit: SecretDirectory.fileSizeLimit)
     }
-    guard let status = try tree.find(secret.path), status.kind == .file else {
+    // A NixOS system whose root is not persistent may reach its secrets through links.
+    guard let path = isNixOSComparison ? try tree.resolved(secret.path) : secret.path,
+      let status = try tree.find(path), status.kind == .file
+    else {
       addFinding(
         .missingContent, "the secret is missing", subject: secret.path,
-        help: "pass it with --secrets DIR, a directory that mirrors the node's paths")
+        help: isNixOSComparison
+          ? NixOSChecks.deployHelp : "pass it with --secrets DIR, a directory that mirrors the node's paths")
       return nil
     }
     if secret.isPrivate {
@@ -49,7 +56,7 @@ final class CertificateChecks: NodeCheck {
           subject: secret.path)
       }
     }
-    return try tree.read(secret.path, limit: SecretDirectory.fileSizeLimit)
+    return try tree.read(path, limit: SecretDirectory.fileSizeLimit)
   }
 
   /// Checks that the first certificate in a PEM text, if there is one, is valid at the current time.

@@ -34,7 +34,8 @@ final class FeatureChecks: NodeCheck {
   private func checkKernelModules() throws(InstallerError) {
     guard !manifest.kernelModules.isEmpty else { return }
     var listing: [UInt8] = []
-    let directory = "lib/modules/" + tree.calls.name(.release)
+    let prefix = manifest.isForNixOS ? "run/booted-system/kernel-modules/" : ""
+    let directory = prefix + "lib/modules/" + tree.calls.name(.release)
     for path in ["\(directory)/modules.dep", "\(directory)/modules.builtin"] {
       if let file = try tree.resolved(path) { listing += try tree.read(file, limit: 8 << 20) ?? [] }
     }

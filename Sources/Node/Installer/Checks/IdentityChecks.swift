@@ -43,14 +43,21 @@ final class IdentityChecks: NodeCheck {
     let target = manifest.target
     let activeName = active.map { "\($0.manifest.target.fleet)/\($0.manifest.target.node)" }
     let knownName = try tree.readFirstLine(in: "etc/imagegen/node") ?? activeName
-    let hostName =
-      context.isRunningSystem ? tree.calls.name(.host) : try tree.readFirstLine(in: "etc/hostname") ?? ""
+    let hostName = try readHostName()
     let actualName = knownName ?? hostName.components(separatedBy: ".")[0]
-    let expectedName = knownName == nil ? target.node : "\(target.fleet)/\(target.node)"
+    let expectedHostName = manifest.nixOSRequirements?.hostName ?? target.node
+    let expectedName = knownName == nil ? expectedHostName : "\(target.fleet)/\(target.node)"
     guard actualName != expectedName else { return }
     addFinding(
       .node, "the bundle is for node '\(target.node)', but this is node '\(actualName)'",
       help: "install the bundle built for this node, or write FLEET/NODE to /etc/imagegen/node")
+  }
+
+  /// Returns the node's host name, or an empty string if it has none. On NixOS, /etc/hostname is a link.
+  private func readHostName() throws(InstallerError) -> String {
+    if context.isRunningSystem { return tree.calls.name(.host) }
+    guard let path = try tree.resolved("etc/hostname") else { return "" }
+    return try tree.readFirstLine(in: path) ?? ""
   }
 
   /// Checks that the node runs the bundle's distribution, in the required version or a later one.

@@ -8,6 +8,14 @@ internal import InstallerCalls
 /// The checks write nothing, and all of them run, so that the operator learns every problem at once. With a root other than
 /// `/`, the machine's ports, clock, peers and kernel are not the node's, and are not checked.
 final class Inspection {
+  /// The question that the checks answer.
+  enum Purpose {
+    /// Can the node install and run the release?
+    case installation
+    /// Does a NixOS system, which Nix has installed, have what the bundle describes?
+    case nixOSComparison
+  }
+
   /// The rules that installing a package may satisfy.
   private static let rulesFixedByPackages: [NodeRule] = [
     .loader, .library, .symbols, .command, .account, .kernel, .requiredUnit, .unitProgram, .environmentFile,
@@ -16,6 +24,7 @@ final class Inspection {
   private static let textSizeLimit: Int = 1 << 20
   private static let configurationSizeLimit: Int = 16 << 10
 
+  let purpose: Purpose
   let context: InstallerContext
   let options: InstallOptions
   let manifest: BundleManifest
@@ -42,8 +51,11 @@ final class Inspection {
   private var cachedAccounts: Accounts?
 
   /// Prepares to check a bundle.
-  init(of incoming: IncomingBundle, active: InstalledRelease?, newSecrets: [String: [UInt8]], isStaged: Bool)
-  {
+  init(
+    of incoming: IncomingBundle, active: InstalledRelease?, newSecrets: [String: [UInt8]], isStaged: Bool,
+    purpose: Purpose = .installation
+  ) {
+    self.purpose = purpose
     context = incoming.context
     options = incoming.options
     manifest = incoming.bundle.manifest
@@ -57,6 +69,7 @@ final class Inspection {
   /// Prepares to check new secrets for the active release.
   init(ofNewSecrets newSecrets: [String: [UInt8]], for active: InstalledRelease, in context: InstallerContext)
   {
+    purpose = .installation
     self.context = context
     options = InstallOptions()
     manifest = active.manifest
@@ -85,6 +98,22 @@ final class Inspection {
     if context.isRunningSystem { try LiveChecks(inspection: self).run() }
     try checkCommandsAndPrograms(keptBlobs: keptBlobs)
     if !missingPackages.isEmpty { discardFindingsThatPackagesMayFix() }
+    sortFindings()
+  }
+
+  /// Runs the checks of a NixOS system, and sorts the findings by rule. Those about the release's own files do not apply.
+  func runNixOSChecks() throws(InstallerError) {
+    try IdentityChecks(inspection: self).run()
+    try SystemdCheck(inspection: self).run()
+    try NixOSChecks(inspection: self).run()
+    try FeatureChecks(inspection: self).run()
+    try CapacityChecks(inspection: self).run()
+    try CertificateChecks(inspection: self).run()
+    if context.isRunningSystem { try LiveChecks(inspection: self).run() }
+    sortFindings()
+  }
+
+  private func sortFindings() {
     findings.sort { left, right in
       (left.rule?.rawValue ?? "", left.subject ?? "") < (right.rule?.rawValue ?? "", right.subject ?? "")
     }

@@ -43,6 +43,7 @@ final class LiveChecks: NodeCheck {
       guard let port else { continue }
       // A listener on the loopback interface, such as systemd-resolved, leaves the node's other addresses free.
       if socket.isLoopback, let address = port.address, !Self.isLoopbackOrWildcard(address) { continue }
+      if inspection.purpose == .nixOSComparison, isHeldByItsNixOSService(socket, port: port) { continue }
       let existingUnits = manifest.units.filter { $0.isExisting && $0.name == port.unit }.map { $0.name }
       let owner = (try? socket.findOwningUnit(among: existingUnits + stoppingUnits, in: tree)) ?? socket.owner
       if isRunOrStoppedByRelease(owner, stoppingPackageUnits: stoppingUnits) { continue }
@@ -56,6 +57,15 @@ final class LiveChecks: NodeCheck {
           ? "stop that process, or use another port for the service"
           : "name that unit in `existing-unit` or `replaces`, or use another port for the service")
     }
+  }
+
+  /// Returns whether a socket belongs to the port's own service, which already runs on a NixOS node.
+  private func isHeldByItsNixOSService(_ socket: ListeningSockets.Socket, port: BundleManifest.Port) -> Bool {
+    // A module may listen through any other unit, such as a container engine.
+    if manifest.nixOSRequirements?.existingUnits.contains(port.unit) == true { return true }
+    // systemd itself holds the socket of a socket unit.
+    if port.socket != nil, socket.owner == "init.scope" { return true }
+    return (try? socket.findOwningUnit(among: [port.unit], in: tree)) != nil
   }
 
   /// Returns the units of packages that will stop because only the active release runs them.

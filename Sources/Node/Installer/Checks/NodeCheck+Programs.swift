@@ -13,6 +13,7 @@ extension NodeCheck {
       return try hasAnyProgram(of: Self.searchPath.map { "/\($0)/\(name)" })
     }
     let path = String(name.dropFirst())
+    if inspection.purpose == .nixOSComparison { return try tree.isExecutable(path) }
     if manifest.files.contains(where: { $0.path == path && $0.mode & 0o111 != 0 }) { return true }
     if let root = manifest.files.first(where: { $0.encloses(path) }), mayBeExecutable(path, inTree: root) {
       return true
@@ -24,6 +25,20 @@ extension NodeCheck {
   func hasAnyProgram(of names: [String]) throws(InstallerError) -> Bool {
     for name in names where try hasProgram(name) { return true }
     return false
+  }
+
+  /// Returns the interpreter of a `#!` line if it is missing, including one that env(1) looks up.
+  ///
+  /// A name without a directory is in quotes.
+  func findMissingInterpreter(in line: String, for unit: UnitSettings) throws(InstallerError) -> String? {
+    let commandLine = UnitText.words(of: line)
+    guard let interpreter = commandLine.first else { return nil }
+    guard interpreter.hasPrefix("/"), try hasProgram(interpreter) else { return interpreter }
+    let arguments = commandLine.dropFirst().drop { $0 == "-S" || $0.utf8.contains(UInt8(ascii: "=")) }
+    // After any other option of env(1), it is not known which word is the program.
+    guard interpreter.hasSuffix("/env"), let name = arguments.first, !name.hasPrefix("-") else { return nil }
+    let directories = unit.variables["PATH"]?.components(separatedBy: ":") ?? []
+    return try hasAnyProgram(of: directories.map { $0 + "/" + name } + [name]) ? nil : "'\(name)'"
   }
 
   /// Returns whether the bundled directory `root` has an executable file at the path, or a link on the way to it.

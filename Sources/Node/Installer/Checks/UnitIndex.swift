@@ -18,6 +18,8 @@ struct UnitIndex {
     var after: [String] = []
     /// The units in `Before=`.
     var before: [String] = []
+    /// The text of the unit file, followed by that of its drop-ins.
+    var text: [UInt8] = []
   }
 
   /// The directories that systemd searches, in order (systemd.unit(5)). The first file of a name defines the unit.
@@ -159,6 +161,7 @@ struct UnitIndex {
 
   /// Updates a unit with the dependencies, ordering and reload settings in a unit file or drop-in.
   private static func applyDirectives(in text: [UInt8], to unit: inout Unit) {
+    unit.text += text + [ASCII.newline]
     for (key, value) in UnitText.assignments(text) {
       // Names with specifiers depend on the unit's own name, and are left out.
       let names = value.fields(separatedBy: ASCII.space).filter { !$0.utf8.contains(UInt8(ascii: "%")) }

@@ -33,9 +33,12 @@ struct Accounts {
 
   /// Reads the accounts of a node. A missing file counts as empty.
   init(_ tree: NodeTree) throws(InstallerError) {
-    self.init(
-      passwd: try tree.read("etc/passwd", limit: Self.fileSizeLimit) ?? [],
-      group: try tree.read("etc/group", limit: Self.fileSizeLimit) ?? [])
+    self.init(passwd: try Self.read("etc/passwd", in: tree), group: try Self.read("etc/group", in: tree))
+  }
+
+  /// Reads a file through any links, which NixOS has there when its /etc is read-only.
+  private static func read(_ path: String, in tree: NodeTree) throws(InstallerError) -> [UInt8] {
+    try tree.read(try tree.resolved(path) ?? path, limit: fileSizeLimit) ?? []
   }
 
   /// Returns the alphabetically first user name that has the given ID.

@@ -21,7 +21,9 @@ struct CheckJob {
     let checks = BundleChecks(
       incoming: incoming, newSecrets: try incoming.loadSecrets(stagedRelease: staged), isStaged: staged != nil
     )
-    let verdict = try checks.run(warnsOfAbandonedData: warnsOfAbandonedData)
+    let verdict =
+      incoming.bundle.manifest.isForNixOS
+      ? try checks.runForNixOS() : try checks.run(warnsOfAbandonedData: warnsOfAbandonedData)
     if verdict.isAccepted { context.console.printResult("this node can run the bundle") }
     return verdict.status
   }

@@ -68,18 +68,8 @@ final class ProgramChecks: NodeCheck {
 
   /// Checks that the interpreter in a script's `#!` line exists, including one that env(1) looks up.
   private func checkInterpreter(in line: String, for launch: Launch) throws(InstallerError) {
-    let commandLine = UnitText.words(of: line)
-    guard let interpreter = commandLine.first else { return }
-    guard interpreter.hasPrefix("/"), try hasAnyProgram(of: [interpreter]) else {
-      return report(InstallerError(rule: .loader, "its interpreter \(interpreter) is missing"), for: launch)
-    }
-    let arguments = commandLine.dropFirst().drop { $0 == "-S" || $0.utf8.contains(UInt8(ascii: "=")) }
-    // After any other option of env(1), it is not known which word is the program.
-    guard interpreter.hasSuffix("/env"), let name = arguments.first, !name.hasPrefix("-") else { return }
-    let directories = launch.unit.variables["PATH"]?.components(separatedBy: ":") ?? []
-    if try !hasAnyProgram(of: directories.map { $0 + "/" + name } + [name]) {
-      report(InstallerError(rule: .loader, "its interpreter '\(name)' is missing"), for: launch)
-    }
+    guard let interpreter = try findMissingInterpreter(in: line, for: launch.unit) else { return }
+    report(InstallerError(rule: .loader, "its interpreter \(interpreter) is missing"), for: launch)
   }
 
   /// Checks that the node has the architecture, processor level and dynamic loader that a program needs.
@@ -94,7 +84,7 @@ final class ProgramChecks: NodeCheck {
       report(InstallerError(rule: .processor, message, help: "compile it for x86-64-v\(level)"), for: launch)
     }
     guard let interpreter = file.interpreter else { return }
-    if manifest.target.system == "nixos", !interpreter.hasPrefix("/nix/store/") {
+    if manifest.isForNixOS, !interpreter.hasPrefix("/nix/store/") {
       let message = "NixOS cannot run programs that use \(interpreter)"
       report(
         InstallerError(rule: .loader, message, help: "link it statically, or build it with Nix"), for: launch)

@@ -46,7 +46,9 @@ final class IncomingBundle {
     body: (IncomingBundle) throws(InstallerError) -> ExitCode
   ) throws(InstallerError) -> ExitCode {
     try open(options, in: context) { incoming throws(InstallerError) in
-      try ExclusiveAccess(context: context).run { _ throws(InstallerError) in
+      try incoming.refuseFilesManagedByNixOS()
+      incoming.warnIfForNixOS()
+      return try ExclusiveAccess(context: context).run { _ throws(InstallerError) in
         DiskReserve(tree: context.tree).disable()
         try incoming.supplyOmittedContent()
         return try body(incoming)

@@ -1,0 +1,5 @@
+service: worker
+instances: [one, two]
+program:
+  server: {nix: "nixpkgs#hello", executable: hello}
+command: [{program: server}]
