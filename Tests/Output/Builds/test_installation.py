@@ -44,6 +44,29 @@ class PlainInstallation(BuildCase):
         self.assertEqual(arguments[-4:], ["--ssh-port", "2200", "--target-host", "root@intel.example.org"])
         self.assertIn("path:a%20%23b/site/flake#intel", arguments)
 
+    def test_the_step_after_the_installation_sends_a_published_node_to_its_disk(self):
+        said = self.type("imagegen secrets site; imagegen build intel")
+        self.assertRegex(said, r"(?s)imagegen publish .*nixos-anywhere --flake .*imagegen boot installed ")
+        script = "cat pxe/current/http/mac/52-54-00-00-02-01.ipxe"
+        self.type(self.offered(said, "publish"))
+        self.assertNotIn("IMAGEGEN-LOCAL", self.type(script))
+        self.paste(said)
+        self.type(self.offered(said, "boot installed"))
+        self.assertIn("IMAGEGEN-LOCAL node=intel", self.type(script))
+
+        self.type("imagegen boot disarm site/intel --to pxe")
+        self.assertNotIn("IMAGEGEN-LOCAL", self.type(script))
+        runbook = (self.path / "out/site/RUNBOOK.md").read_text()
+        step = re.search(r"(?s)nixos-anywhere --flake .*?\n(imagegen boot installed site/intel [^\n]*)", runbook)[1]
+        self.type("imagegen publish site/intel --to pxe; " + step.replace("/srv/pxe", "pxe"))
+        self.assertIn("IMAGEGEN-LOCAL node=intel", self.type(script))
+
+    def test_a_node_without_netboot_needs_no_step_after_the_installation(self):
+        self.append("site/nodes/intel.yaml", "outputs-: [netboot]")
+        said = self.type("imagegen secrets site; imagegen build intel")
+        self.assertIn("nixos-anywhere --flake", said)
+        self.assertNotIn("boot installed", said)
+
     def test_neither_debian_nor_a_formed_fleet_gets_the_command(self):
         self.assertNotIn("nixos-anywhere", self.type("imagegen secrets site; imagegen build debian"))
         self.edit("fleet.yaml", "name: site", "name: site, formed: true")

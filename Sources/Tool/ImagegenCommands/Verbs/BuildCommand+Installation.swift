@@ -35,6 +35,10 @@ extension BuildCommand {
     if isEncrypted {
       lines.append("note: the last command removes the decrypted secrets from \(session.out)")
     }
+    if !outcome.bootImages.withoutNetboot.contains(command.nodeName) {
+      let markInstalled = OfferedCommand(.bootInstalled, [node, "--to", suggestedPXEDirectory])
+      lines.append("then, if you have published the node: `\(markInstalled)` sends it to its disk")
+    }
     if outcome.installCommands.count > 1 {
       lines.append("note: `\(imagegen: .build, "\(fleet.name.value)/NODE")` prints this for another node")
     }

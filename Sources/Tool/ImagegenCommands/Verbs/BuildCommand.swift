@@ -9,6 +9,9 @@ internal import Profiles
 
 /// `imagegen build`: writes what the nodes need into the output directory.
 enum BuildCommand {
+  /// The PXE directory in the commands that `build` suggests.
+  static let suggestedPXEDirectory: String = "pxe"
+
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
     let nodes = try NodeOperands(session.arguments.operands, session.arguments)
     var settings = BuildSettings(session)
@@ -58,6 +61,10 @@ enum BuildCommand {
       "built \(count == 1 ? "\(fleet)/\(part.nodes[0])" : "\(count) nodes of \(fleet)") in \(session.out)/\(fleet)"
     )
     session.tell(results(outcome.outputs, of: part, session))
+    if outcome.hasNixOSBundle {
+      session.tell(
+        "  note: on NixOS, `imagegen-install check` uses the bundle to test programs, secrets and disks")
+    }
     for line in advice(on: outcome.bootImages, of: part, session: session) { session.tell("  " + line) }
     let files = { (count: Int) in "  note: \(count) secret file\(count == 1 ? " is" : "s are")" }
     if secrets.missing > 0 {
@@ -68,12 +75,13 @@ enum BuildCommand {
         "\(files(secrets.withheld)) left in the encrypted secret store for `deploy`; to install by hand, build with --extra-files"
       )
     }
-    for line in installationAdvice(for: outcome, of: part, session: session) { session.tell("  " + line) }
     // With a new boot image, the next step is to serve it.
-    guard !session.arguments.flag("boot-image") else { return }
-    if secrets.missing == 0, let next = nextCommand(outcome.outputs, of: part, session) {
+    if !session.arguments.flag("boot-image"), secrets.missing == 0,
+      let next = nextCommand(outcome.outputs, of: part, session)
+    {
       session.tell("  next: " + next)
     }
+    for line in installationAdvice(for: outcome, of: part, session: session) { session.tell("  " + line) }
   }
 
   private static func results(_ outputs: Set<Output>, of part: FleetSelection.Part, _ session: Session)
@@ -99,7 +107,7 @@ enum BuildCommand {
       "`\(session.suggestions(part, verb: verb, words: nodes + options).retry)`"
     }
     if outputs.contains(.netboot), Session.lab == nil, !part.context.fleet.formed.value {
-      return command("publish", ["--to", "pxe"]) + " writes a PXE directory"
+      return command("publish", ["--to", suggestedPXEDirectory]) + " writes a PXE directory"
     }
     return outputs.isDisjoint(with: [.bundle, .nixos])
       ? nil : command("deploy", []) + " shows what would change on running nodes"
