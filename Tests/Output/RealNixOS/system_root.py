@@ -5,7 +5,6 @@ made by their real build commands.
 """
 
 import os
-import pathlib
 import re
 import shutil
 import subprocess
