@@ -130,6 +130,7 @@ let package = Package(
     // Base: what every module may use
     module("Base/Diagnostics"),
     module("Base/Encodings"),
+    module("Base/NixReading"),
     module("Base/Digests", ["CSHA256"]),
     .target(name: "CSHA256", path: "Sources/Base/CSHA256", linkerSettings: [.linkedLibrary("crypto")]),
     module("Base/Host", ["CHost", "Diagnostics", "Encodings"]),
@@ -180,7 +181,8 @@ let package = Package(
     module(
       "Fleet/Profiles",
       [
-        "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "SystemdUnits", "YAMLSources",
+        "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "NixReading", "SystemdUnits",
+        "YAMLSources",
       ],
       resources: true),
     module("Fleet/FleetRules", ["Diagnostics", "FleetModel"]),
@@ -246,7 +248,7 @@ let package = Package(
       "Output/NixEmission",
       [
         "Artifacts", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning", "Encodings", "FleetModel",
-        "NixOSAnywhere", "NodeUnits", "ScriptProbes", "SecretStore", "SystemdUnits",
+        "NixOSAnywhere", "NixReading", "NodeUnits", "ScriptProbes", "SecretStore", "SystemdUnits",
       ], resources: true),
     module(
       "Output/BundleEmission",
@@ -448,6 +450,7 @@ let package = Package(
     // Tests of one module each.
     tests(of: "Base/Diagnostics"),
     tests(of: "Base/Encodings", ["SeededRandom"]),
+    tests(of: "Base/NixReading", ["SeededRandom"]),
     tests(of: "Base/Digests", ["Host", "Requirements"]),
     tests(of: "Base/Host", ["Diagnostics", "Encodings", "Requirements"]),
     tests(of: "Base/Compression", ["Host", "Requirements"]),
