@@ -22,7 +22,7 @@ extension NodeFiles {
     }
     if let path = change.path(below: "extra-files").flatMap({ TargetPath("/" + $0) }) {
       if path == node.access.consolePassword?.path {
-        return ChangeMeaning(.content, "changes root's password at the console")
+        return ChangeMeaning(.port, "changes root's password at the console")
       }
       let reference = node.deliveries.first { $0.path.value == path }?.reference
       guard reference == .hostKey || reference == .hostPublicKey else {
