@@ -48,7 +48,9 @@ public enum MachineEmission {
     switch change.path(below: "vm") {
     case "launch": return ChangeMeaning(.content, "takes effect when the virtual machine is started again")
     case "create-disk":
-      if let texts = change.texts, DiskScript.sizes(in: texts.former) == DiskScript.sizes(in: texts.next) {
+      // The files are named after the node, so only their sizes count.
+      let sizes = { (script: String) in DiskScript.sizes(in: script).compactMap { UInt64($0) } }
+      if let texts = change.texts, sizes(texts.former) == sizes(texts.next) {
         return ChangeMeaning(.content, "creates the same disks in another way")
       }
       return ChangeMeaning(
