@@ -6,7 +6,7 @@ public enum ChangeClass: String, CaseIterable, Comparable, Sendable {
   case reload
   /// Units are started, stopped or restarted.
   case restart
-  /// The node is reached differently: a port, an address, the firewall.
+  /// The node is reached differently: a port, an address, the firewall, or who can log in.
   case port
   /// It takes effect at the next boot.
   case reboot
@@ -56,6 +56,16 @@ public struct ChangeMeaning: Sendable {
     var meaning = ChangeMeaning()
     meaning.sentences = [Part(kind: .content, words: words, isIdle: true)]
     return meaning
+  }
+
+  /// A change whose effect is not known. It counts at least as a restart.
+  ///
+  /// - Parameter subject: What changes, such as the name of an option.
+  public static func unclassified(_ subject: String, countingAs kind: ChangeClass = .restart) -> ChangeMeaning
+  {
+    let assumed = max(kind, .restart)
+    return ChangeMeaning(
+      assumed, "\(subject) changes: cannot be classified, and counts as \(assumed.rawValue)")
   }
 
   /// What happens in one class besides the lists of units and ports, without what the node does not notice.

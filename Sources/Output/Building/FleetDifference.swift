@@ -51,7 +51,9 @@ public struct FleetDifference {
     let identity = InputIdentity.fleet(part.context)
     var report = Report()
     var gathering = FleetGathering(part.context.fleet)
-    var nodes: [(changes: NodeChanges, inFlake: Node?, own: [Artifact])] = []
+    var nodes: [(changes: NodeChanges, inFlake: NodeComparison?, own: [Artifact])] = []
+    var formerNodes = try FormerNodes(
+      in: former, currentNames: Set(part.context.fleet.roster.map(\.name.value.description)))
     let services: ServiceNames = ServiceNames()
     for name in part.nodes {
       let built = NodeBuilding.build(name, in: part.context, inputs: identity, environment: environment)
@@ -60,7 +62,16 @@ public struct FleetDifference {
       gathering.add(products.node)
       gathering.add(ModuleUsage(of: name, in: products.flake))
       let own: [Artifact] = services.take(from: products.flake, of: name.description)
-      nodes.append((try changes(products), products.node.target.isNixOS ? products.node : nil, own))
+      let isNew = formerNodes.lacks(name.description)
+      guard let formerName = isNew ? try formerNodes.claimFormerName(of: products.node) : name.description
+      else {
+        nodes.append((NodeChanges(addedNode: qualified(name.description)), nil, own))
+        continue
+      }
+      let comparison = NodeComparison(
+        node: products.node, formerName: formerName, fleetDirectory: former,
+        userFiles: products.node.ownModules.isEmpty && products.node.ownDisks == nil ? [] : products.flake)
+      nodes.append((try changes(products, comparison), products.node.target.isNixOS ? comparison : nil, own))
     }
     try sources.frames.check()
     if gathering.hasFlake { report.merge(NixEmission.report(onLockOf: part.context.fleet).errors) }
@@ -68,54 +79,60 @@ public struct FleetDifference {
     let shared = try sharedChanges(&gathering)
     let shares: [String: ServiceNames.Share] = try shares(of: services)
     var all: [NodeChanges] = []
-    for (var changes, node, own) in nodes {
-      if let node {
-        let use: FlakeUse = FlakeUse(node)
-        if let share = shares[node.name.value.description] {
-          changes.entries += try entries(of: share, beside: own, on: node)
+    for (var changes, comparison, own) in nodes {
+      if let comparison {
+        let use: FlakeUse = FlakeUse(comparison.node)
+        if let share = shares[comparison.name] {
+          changes.entries += try entries(of: share, beside: own, comparison)
         }
-        changes.entries += shared.map { entry($0.change, $0.meaning?(use)) }
+        let userFiles = comparison.userFiles
+        let userModules =
+          userFiles.isEmpty ? nil : comparison.compareUserModules(with: ComparedFiles(userFiles))
+        changes.entries += shared.map { entry($0.change, $0.meaning?(use), userModules: userModules) }
       }
       all.append(changes)
     }
-    return Checked(all + (try deletedNodes()), report)
+    return Checked(all + (part.isByName ? [] : formerNodes.deleted.sorted().map(deletion)), report)
   }
 
-  private func deletedNodes() throws(PublishingError) -> [NodeChanges] {
-    guard !part.isByName else { return [] }
-    let names: [Name]
-    do throws(HostError) {
-      names = try HostFile.list(former).compactMap { Name($0.name) }
-    } catch {
-      if error.isAbsence { return [] }
-      throw .host(error)
-    }
-    return names.filter { part.context.entry($0) == nil }.sorted().compactMap {
-      NodeChanges(
-        deletedNode: "\(part.context.fleet.name.value)/\($0)", formerFiles: written(for: $0.description))
-    }
+  private func qualified(_ node: String) -> String { "\(part.context.fleet.name.value)/\(node)" }
+
+  private func deletion(of node: String) -> NodeChanges {
+    NodeChanges(deletedNode: qualified(node), formerFiles: ComparedFiles { "\(former)/\(node)/\($0)" })
   }
 
-  private func changes(_ products: NodeProducts) throws(PublishingError) -> NodeChanges {
-    let node = products.node
-    let name = node.name.value.description
-    let tree = products.tree.artifacts + products.flake
+  private func changes(_ products: NodeProducts, _ comparison: NodeComparison) throws(PublishingError)
+    -> NodeChanges
+  {
+    let (node, name) = (comparison.node, comparison.name)
+    let (old, new) = (comparison.formerFiles, ComparedFiles(products.tree.artifacts + products.flake))
     let secrets = SecretComparison(try BuiltSecrets(node, inputs))
     var files = try self.changes(
-      products.tree.filled(with: secrets.contents).artifacts, among: tree, of: name, in: name, shownIn: "")
-    files += secrets.changes.map {
-      FileChange($0.path.description, $0.kind, former: written(for: name), next: ComparedFiles(tree))
-    }
+      products.tree.filled(with: secrets.contents).artifacts, from: old, to: new, in: comparison.formerName,
+      shownIn: "")
+    files += secrets.changes.map { FileChange($0.path.description, $0.kind, former: old, next: new) }
     files.sort { $0.path.utf8.lexicographicallyPrecedes($1.path.utf8) }
-    let changes =
-      try files
-      + changes(
-        products.flake, among: tree, of: name, in: "flake/nodes/" + name, shownIn: "flake/nodes/\(name)/"
-      )
-      .filter { $0.path != SharedServices.list(of: name) || $0.kind != .changed }
+    // NixOS takes nothing from the bundle, which changes with almost every edit.
+    if node.target.isNixOS, !old.files(in: "bundle").isEmpty, !new.files(in: "bundle").isEmpty {
+      files.removeAll { change in
+        change.path.hasSuffix(".tar")
+          && [name, comparison.formerName].contains { change.path.hasPrefix("bundle/\($0)-") }
+      }
+    }
+    files += try changes(
+      products.flake, from: old, to: new, in: "flake/nodes/" + comparison.formerName,
+      shownIn: "flake/nodes/\(name)/"
+    )
+    .filter { $0.path != SharedServices.list(of: name) || $0.kind != .changed }
+    let userModules = comparison.compareUserModules(with: new)
     return NodeChanges(
-      node: "\(part.context.fleet.name.value)/\(name)",
-      entries: changes.map { entry($0, NodeBuilding.meaning(of: $0, on: node)) },
+      node: qualified(name),
+      status: comparison.formerName == name ? .kept : .renamed(from: qualified(comparison.formerName)),
+      entries: files.map {
+        entry(
+          $0, NodeBuilding.meaning(of: $0, on: node), userModules: userModules,
+          formerPath: comparison.formerPath(of: $0.path))
+      },
       notCompared: secrets.notCompared,
       disks: node.machineDisks.map(\.designation),
       units: NodeUnits.table(for: node))
@@ -133,24 +150,24 @@ public struct FleetDifference {
   }
 
   /// Changes of a node's `services.nix`, and of the shared files that it goes on using.
-  private func entries(of share: ServiceNames.Share, beside own: [Artifact], on node: Node)
+  private func entries(of share: ServiceNames.Share, beside own: [Artifact], _ comparison: NodeComparison)
     throws(PublishingError) -> [NodeChanges.Entry]
   {
-    guard let list = try formerBytes(share.list.path.description) else { return [] }
+    guard let list = try formerBytes(comparison.formerPath(of: share.list.path.description)) else {
+      return []
+    }
     var changed: [(path: String, kind: FileChange.Kind)] = []
     let named: Set<String> = Set(SharedServices.paths(in: list))
     for file in [share.list] + share.files.filter({ named.contains($0.path.description) }) {
-      let was: [UInt8]? = try formerBytes(file.path.description)
+      let was: [UInt8]? = try formerBytes(comparison.formerPath(of: file.path.description))
       if case .bytes(let bytes) = file.content, bytes != was {
         changed.append((file.path.description, was == nil ? .added : .changed))
       }
     }
-    let (old, new) = (
-      written(for: node.name.value.description), ComparedFiles([share.list] + share.files + own)
-    )
+    let (old, new) = (comparison.formerFiles, ComparedFiles([share.list] + share.files + own))
     return changed.map { path, kind in
       let change: FileChange = FileChange(path, kind, former: old, next: new)
-      return entry(change, NodeBuilding.meaning(of: change, on: node))
+      return entry(change, NodeBuilding.meaning(of: change, on: comparison.node))
     }
   }
 
@@ -175,15 +192,21 @@ public struct FleetDifference {
     }
     let programs = try gathering.installedPrograms()
     let files = gathering.flake(for: part.context.fleet, programs: programs).value ?? []
-    return try changes(files, among: files, of: nil, in: "flake", shownIn: "flake/")
+    let old = ComparedFiles { "\(former)/\($0)" }
+    return try changes(files, from: old, to: ComparedFiles(files), in: "flake", shownIn: "flake/")
       .filter { !$0.path.hasPrefix(SharedServices.directory) || !own.contains($0.path) }
       .filter { !$0.path.hasPrefix("flake/nodes/") || $0.path.split(separator: "/").count == 3 }.map {
         ($0, NixEmission.meaning(ofShared: $0))
       }
   }
 
-  private func entry(_ change: FileChange, _ meaning: ChangeMeaning?) -> NodeChanges.Entry {
-    let isForeign = change.kind == .removed && change.path.hasPrefix("flake/") && !own.contains(change.path)
+  /// - Parameter formerPath: The file's path in the former results, if the node had another name there.
+  private func entry(
+    _ change: FileChange, _ meaning: ChangeMeaning?, userModules: UserModuleChanges? = nil,
+    formerPath: String? = nil
+  ) -> NodeChanges.Entry {
+    let isForeign =
+      change.kind == .removed && change.path.hasPrefix("flake/") && !own.contains(formerPath ?? change.path)
     let kind: NodeChanges.Entry.Change =
       switch change.kind {
       case .added: .added
@@ -193,16 +216,16 @@ public struct FleetDifference {
     // The bundle and the flake say which mode a file gets on the node. Only a payload's own is part of a package.
     let isOnlyMode = change.kind == .mode && change.path(below: "flake/payloads") == nil
     let permissions = isOnlyMode ? ChangeMeaning(.content, "only its permissions change") : nil
+    let meanings = isForeign ? [] : [userModules?.meaning(of: change), permissions ?? meaning]
     return NodeChanges.Entry(
-      path: change.path, change: kind,
-      meaning: permissions ?? (isForeign ? nil : meaning) ?? Self.unknown(change))
+      path: change.path, change: kind, meaning: .all(meanings.compactMap(\.self)) ?? Self.unknown(change))
   }
 
   /// Tests hold that every file that is written has a meaning: what has none is in the directory for other reasons.
   private static func unknown(_ change: FileChange) -> ChangeMeaning {
     change.kind == .removed
       ? ChangeMeaning(.content, "imagegen did not write this file: move it away, or the next build stops")
-      : ChangeMeaning(.restart, "may restart services")
+      : .unclassified("the file")
   }
 
   // MARK: Files
@@ -210,12 +233,12 @@ public struct FleetDifference {
   /// What differs between artifacts and the directory that a build would put them in.
   ///
   /// - Parameters:
-  ///   - all: What changes may refer to besides.
-  ///   - node: Whose directory paths are relative to, but for `flake/…`.
+  ///   - old: The former files that changes may refer to.
+  ///   - new: The next files that changes may refer to.
   ///   - folder: Relative to the fleet's results.
   ///   - prefix: What paths of these artifacts begin with.
   private func changes(
-    _ artifacts: [Artifact], among all: [Artifact], of node: String?, in folder: String,
+    _ artifacts: [Artifact], from old: ComparedFiles, to new: ComparedFiles, in folder: String,
     shownIn prefix: String
   ) throws(PublishingError) -> [FileChange] {
     var collisions: [ArtifactPath] = []
@@ -230,8 +253,6 @@ public struct FleetDifference {
     }
     let difference = try TreeDifference(
       of: ArtifactTree(below, collisions: &collisions), against: former + "/" + folder, sources: sources)
-    guard !difference.isEmpty else { return [] }
-    let sides = (written(for: node), ComparedFiles(all))
     return difference.entries.map { entry in
       let kind: FileChange.Kind =
         switch entry.change {
@@ -240,31 +261,26 @@ public struct FleetDifference {
         case .content: .changed
         case .mode: .mode
         }
-      return FileChange(prefix + entry.path, kind, former: sides.0, next: sides.1)
+      return FileChange(prefix + entry.path, kind, former: old, next: new)
     }
-  }
-
-  /// The results that there are.
-  private func written(for node: String?) -> ComparedFiles {
-    let place = { (path: String) in
-      path.hasPrefix("flake/") ? "\(former)/\(path)" : "\(former)/\(node ?? "")/\(path)"
-    }
-    return ComparedFiles(
-      names: { (try? HostFile.list(place($0)).map(\.name)) ?? [] },
-      read: { path, count in try? HostReader(place(path)).read(count) })
   }
 }
 
 extension ComparedFiles {
+  /// The files on disk, each at the location that `locate` returns for its path.
+  init(locate: @escaping (String) -> String) {
+    self.init(
+      names: { (try? HostFile.list(locate($0)).map(\.name)) ?? [] },
+      read: { path, count in try? HostReader(locate(path)).read(count) })
+  }
+
   /// What a build writes, as far as it is text: copied files and secrets are not read.
   fileprivate init(_ artifacts: [Artifact]) {
     let contents = Dictionary(artifacts.map { ($0.path.description, $0.content) }) { first, _ in first }
     self.init(
       names: { directory in
-        contents.keys.filter { $0.hasPrefix(directory + "/") }.map {
-          String($0.dropFirst(directory.utf8.count + 1))
-        }
-        .filter { !$0.contains("/") }.sorted()
+        let paths = contents.keys.filter { $0.hasPrefix(directory + "/") }
+        return Set(paths.map { String($0.dropFirst(directory.count + 1).prefix { $0 != "/" }) }).sorted()
       },
       read: { path, count in
         switch contents[path] {

@@ -26,8 +26,19 @@ public struct NodeChanges {
     public let reason: String
   }
 
+  /// What happens to the node as a whole.
+  public enum Status: Equatable {
+    case kept, added, removed
+    /// The same machine had another name, given as `FLEET/NODE`.
+    case renamed(from: String)
+
+    public var formerName: String? { if case .renamed(let name) = self { name } else { nil } }
+  }
+
   /// `FLEET/NODE`.
   public let node: String
+  /// An added or removed node has a single entry, which stands for its whole directory.
+  public let status: Status
   public internal(set) var entries: [Entry]
   public let notCompared: [Unknown]
   /// Devices of the node's disks.

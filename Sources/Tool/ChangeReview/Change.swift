@@ -13,6 +13,7 @@ struct Change: Hashable {
     case failure, exposure, time
     case nodeGoes = "node-removed"
     case nodeComes = "node-added"
+    case nodeRenamed = "node-renamed"
     case operators = "operator"
     case secret
     case wipe, reboot, port, restart, reload, content
@@ -36,6 +37,7 @@ struct Change: Hashable {
       case .time: ("boot time changes", "boot times change")
       case .nodeGoes: ("node is removed", "nodes are removed")
       case .nodeComes: ("node is added", "nodes are added")
+      case .nodeRenamed: ("node is renamed", "nodes are renamed")
       case .operators: ("operator changes", "operators change")
       case .secret: ("change in a store", "changes in stores")
       case .wipe: ("node needs a wipe", "nodes need a wipe")
@@ -49,7 +51,9 @@ struct Change: Hashable {
     }
 
     /// Whether the headline counts nodes, and not lines.
-    var countsNodes: Bool { self == .nodeGoes || self == .nodeComes || ChangeLimit(rawValue) != nil }
+    var countsNodes: Bool {
+      [.nodeGoes, .nodeComes, .nodeRenamed].contains(self) || ChangeLimit(rawValue) != nil
+    }
   }
 
   /// What nobody can rule out because a part was not reviewed.

@@ -68,7 +68,7 @@ public struct ReviewLimit {
       [.hidden, .operators, .secret].contains(kind)
         ? [kind]
         : [kind, .broken] + heavier + (kind == .warning ? [.error, .lostDependency] : [])
-          + (kind == .content ? [.operators, .secret] : []))
+          + (kind == .content ? [.operators, .secret, .nodeGoes, .nodeComes, .nodeRenamed] : []))
     gap = heavier.isEmpty ? .findings : .nodes
   }
 }

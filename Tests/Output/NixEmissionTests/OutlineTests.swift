@@ -23,13 +23,16 @@ import Testing
     }
     """
 
-  @Test func `options have their names and the lines of their values`() {
-    let outline = NixOutline(module)
-    #expect(outline.values[["networking", "hosts", "127.0.0.2"]] == ["lib.mkForce [ ];"])
-    #expect(outline.values[["boot", "kernelParams"]] == ["[", "\"a=b\"", "\"c\"", "];"])
+  private func outline(_ text: String) -> NixOutline { NixOutline(Array(text.utf8)) }
+
+  @Test func `options have their names and their values`() {
+    let outline = outline(module)
+    #expect(outline.has(["networking", "hosts", "127.0.0.2"]) && outline.has(["boot", "kernelParams"]))
+    #expect(
+      outline.string(at: ["networking", "firewall", "extraInputRules"])?.hasSuffix("53 accept\n") == true)
     #expect(outline.values.count == 4)
     #expect(outline.others.isEmpty)
-    #expect(FirewallPorts.all(in: outline) == ["tcp 2379", "tcp 2380", "udp 53"])
+    #expect(FirewallPorts(in: outline).open == ["tcp 2379", "tcp 2380", "udp 53"])
   }
 
   @Test(
@@ -40,13 +43,13 @@ import Testing
       ("inputs = 1", "inputs = 2", ["inputs"]),
     ])
   func `a changed value is a changed option`(old: String, new: String, path: [String]) {
-    let other = NixOutline(module.replacing(old, with: new))
-    #expect(other.differences(from: NixOutline(module)) == [path])
+    let other = outline(module.replacing(old, with: new))
+    #expect(other.differences(from: outline(module)) == [path])
   }
 
   @Test func `comments and empty lines between options change nothing`() {
-    let other = NixOutline(
+    let other = outline(
       module.replacing("# A remark.", with: "# Another.\n").replacing("  inputs", with: "\n  inputs"))
-    #expect(other.differences(from: NixOutline(module)).isEmpty)
+    #expect(other.differences(from: outline(module)).isEmpty)
   }
 }

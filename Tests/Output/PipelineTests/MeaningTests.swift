@@ -51,7 +51,10 @@ import Testing
     let fleet = try ProjectFleet(folder)
     for products in try products(of: fleet) {
       for change in changes(of: products.tree.artifacts + products.flake) {
-        let meaning = NodeBuilding.meaning(of: change, on: products.node)
+        let name = products.node.name.value.description
+        let userModules = UserModuleChanges(
+          nodeName: name, formerName: name, former: change.former, next: change.next)
+        let meaning = NodeBuilding.meaning(of: change, on: products.node) ?? userModules.meaning(of: change)
         #expect(meaning?.words.isEmpty == false, "\(change.path) \(change.kind)")
       }
     }
@@ -77,8 +80,8 @@ import Testing
         else {
           continue
         }
-        let outline = NixOutline(String(decoding: bytes, as: UTF8.self))
-        let options = NixOptions(node: products.node, former: NixOutline(""), next: outline)
+        let outline = NixOutline(bytes)
+        let options = NixOptions(node: products.node, former: NixOutline([]), next: outline)
         if artifact.path.description.hasSuffix("/modules.nix") {
           #expect(Array(outline.values.keys) == [["imports"]])
         } else {

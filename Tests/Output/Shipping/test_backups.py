@@ -94,5 +94,5 @@ class Backups(ShopCase):
         self.add("services/shop.yaml", "state: {data: 1GiB}")
         self.user.commit()
         self.user.run("imagegen build; cd profiles/shop/nodes; sed s/web1/web2/ web1.yaml >web2.yaml; git rm -q web1.yaml; git add web2.yaml")
-        self.assertRegex(self.user.run("imagegen diff shop"), "shop/web1:.*\n.*leaves the data in /var/lib/shop behind")
+        self.assertRegex(self.user.run("imagegen diff shop"), "shop/web1: removed from the fleet; leaves the data in /var/lib/shop behind")
         self.assertRegex(self.user.run("imagegen review HEAD"), "web1:\n.*removed.*\n.*leaves the data in /var/lib/shop behind\n-")

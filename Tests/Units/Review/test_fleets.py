@@ -179,4 +179,5 @@ class NixOS(ReviewCase):
         self.settle()
         self.write({"hosts/a.nix": "{ }\n"})
         self.assertRegex(self.review(), "- profiles/own is not reviewed: only Nix knows")
+        self.user.run("imagegen review main --fail-on port", 1)
         self.assertFalse(any(trace.exists() for trace in self.traces))

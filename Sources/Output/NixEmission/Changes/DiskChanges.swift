@@ -8,17 +8,8 @@ enum DiskChanges {
   private static let mount = ChangeMeaning(
     .reboot, "mount options or mount points change; takes effect at the next boot")
 
-  /// `disko.nix`.
-  static func meaning(ofLayout change: FileChange) -> ChangeMeaning {
-    guard let texts = change.texts else { return wipe }
-    let (former, next) = (NixOutline(texts.former), NixOutline(texts.next))
-    let changed = next.differences(from: former)
-    return .all(changed.map(meaning))
-      ?? (former.others == next.others ? ChangeMeaning.idle("only comments or layout differ") : wipe)
-  }
-
   /// An option of disko; whatever is not known to leave the disk as it is changes the layout.
-  private static func meaning(of option: NixOutline.Path) -> ChangeMeaning {
+  static func meaning(ofDiskoOption option: NixOutline.Path) -> ChangeMeaning {
     switch option.last {
     case "imageSize": ChangeMeaning(.content, "the virtual machine's disk image changes size")
     case "destroy", "preCreateHook", "preMountHook":

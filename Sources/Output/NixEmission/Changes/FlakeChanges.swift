@@ -1,4 +1,5 @@
 public import Artifacts
+internal import Encodings
 public import FleetModel
 internal import NodeUnits
 
@@ -6,11 +7,13 @@ internal import NodeUnits
 public struct FlakeUse: Sendable {
   private var units: [Program.FlakeAttribute: [String]] = [:]
   private let firstBootProgram: String
-  fileprivate let hasOwnModule: Bool
+  private let hasOwnModule: Bool
+  private let mayUseOwnPackages: Bool
 
   public init(_ node: Node) {
     firstBootProgram = node.firstBoot.executable.value.lastComponent
-    hasOwnModule = !node.ownModules.isEmpty
+    hasOwnModule = !node.ownModules.isEmpty || node.ownDisks != nil
+    mayUseOwnPackages = OwnDiskCheck.mentions(["self"], on: node)
     let inputs = ServiceInputs(node)
     var packages: [TargetPath: Program.FlakeAttribute] = [:]
     for program in node.services.flatMap(\.programs) {
@@ -27,7 +30,9 @@ public struct FlakeUse: Sendable {
   func meaning(ofPackage name: String) -> ChangeMeaning {
     .units(restarts: units[Program.FlakeAttribute(input: "self", attribute: name)] ?? [])
       ?? (name == firstBootProgram
-        ? ChangeMeaning(.content, "only first-boot steps run it") : .idle("no service of the node runs it"))
+        ? ChangeMeaning(.content, "only first-boot steps run it")
+        : mayUseOwnPackages
+          ? .unclassified("a package that your modules may use") : .idle("no service of the node runs it"))
   }
 
   /// What another revision of an input means. The system itself comes from nixpkgs and disko.
@@ -62,12 +67,18 @@ extension NixEmission {
         return .all(zip(meanings, moves).map { ChangeMeaning($0.kind, $1) } + meanings) ?? Self.samePackages
       }
     case "fleet.json":
-      let words = "only your own Nix modules read it"
-      return { $0.hasOwnModule ? ChangeMeaning(.content, words) : .idle(words) }
+      let packages = changedRecipes(change)
+      return { use in
+        .all(packages.map(use.meaning(ofPackage:))) ?? .idle("only your own Nix modules read it")
+      }
     case let path?:
       let parts = path.split(separator: "/").map(String.init)
       if parts.count >= 2, parts[0] == "modules" {
-        return module(parts[1]).map { meaning in { _ in meaning } }
+        // A module comes or goes with the file that imports it, which may belong to another node.
+        let comesOrGoes = change.kind == .added || change.kind == .removed
+        return { _ in
+          comesOrGoes ? .idle("matters only to the files that import it") : meaning(ofModule: parts[1])
+        }
       }
       if parts.count >= 3, parts[0] == "inputs" { return { $0.meaning(ofInput: parts[1]) } }
       if parts.count >= 4, parts[0] == "payloads" { return { $0.meaning(ofPackage: parts[2]) } }
@@ -82,16 +93,27 @@ extension NixEmission {
       "the locked revisions stay the same, and so do all packages, until `imagegen pin` moves them")
   }
 
+  /// Returns the names of the packages that fleet.json tells the flake to build differently.
+  private static func changedRecipes(_ change: FileChange) -> [String] {
+    let recipes = [change.former, change.next].map { files in
+      let document = files.bytes(of: change.path).flatMap { try? JSONReader.parse($0) }
+      let members = (document?["recipes"]?.members ?? []).flatMap { $0.value.members ?? [] }
+      return Dictionary(grouping: members, by: \.key).mapValues { $0.map(\.value) }
+    }
+    return recipes[0].filter { name, recipe in recipes[1][name].map { $0 != recipe } ?? false }.keys.sorted()
+  }
+
   /// What differs in flake.nix beside its inputs.
   private static func outputs(_ change: FileChange) -> [ChangeMeaning] {
     guard let texts = change.texts else { return [ChangeMeaning(.reboot, "too large to compare")] }
-    let changed = NixOutline(texts.next).differences(from: NixOutline(texts.former))
-    return changed.contains { !["inputs", "description"].contains($0.first) }
+    let (former, next) = (NixOutline(Array(texts.former.utf8)), NixOutline(Array(texts.next.utf8)))
+    let changed = next.differences(from: former)
+    return former.others != next.others || changed.contains { !["inputs", "description"].contains($0.first) }
       ? [ChangeMeaning(.restart, "the flake builds the systems of all nodes differently")] : []
   }
 
   /// The modules of `ModuleTexts`. Two of them are only used before a node is installed.
-  private static func module(_ name: String) -> ChangeMeaning? {
+  static func meaning(ofModule name: String) -> ChangeMeaning {
     switch name {
     case "default.nix", "node-modules.nix": ChangeMeaning(.restart, "restarts the services it configures")
     case "deploy-access.nix", "existing-units.nix": NixOptions.checks
@@ -112,7 +134,7 @@ extension NixEmission {
       "vm-secrets.nix", "vm-tests.nix":
       TestFacts.meaning
     case "netboot-base.nix": ChangeMeaning(.content, "the installer changes")
-    default: nil
+    default: .unclassified("imagegen's module \(name)")
     }
   }
 }

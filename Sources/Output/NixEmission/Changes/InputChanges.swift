@@ -1,6 +1,7 @@
 internal import Artifacts
 internal import Encodings
 internal import FleetModel
+internal import NixReading
 
 /// Where a built flake's inputs come from, as Nix resolves them.
 struct InputSources {
@@ -8,18 +9,19 @@ struct InputSources {
   private var entries: [String: FlakeLock.Entry] = [:]
 
   init(_ files: ComparedFiles) {
-    let values = NixOutline(String(decoding: files.bytes(of: "flake/flake.nix") ?? [], as: UTF8.self)).values
+    let flake = NixOutline(files.bytes(of: "flake/flake.nix") ?? [])
+    let values = flake.values
     let lock = files.bytes(of: "flake/flake.lock").flatMap { try? FlakeLock($0) }
     let declared = values.filter { $0.key.count > 2 && $0.key[0] == "inputs" }
     for (name, options) in Dictionary(grouping: declared, by: { $0.key[1] }) {
       // Nix ignores the lock of an input whose URL is no longer the one that was locked.
-      let literal =
-        values[["inputs", name, "type"]] == nil ? values[["inputs", name, "url"]]?.joined() : nil
-      let source = literal.flatMap { FlakeReference(url: String($0.dropFirst().dropLast(2))) }
+      let url = values[["inputs", name, "type"]] == nil ? flake.string(at: ["inputs", name, "url"]) : nil
+      let source = url.flatMap { FlakeReference(url: $0) }
       if let entry = lock?[name], source?.isSame(as: entry.original) ?? true {
         (entries[name], sources[name]) = (entry, lock?.content(of: name))
       } else {
-        sources[name] = [.strings(options.map { ($0.key + $0.value).joined(separator: " ") }.sorted())]
+        let settings = options.map { ($0.key + $0.value.map(\.spelling)).joined(separator: " ") }
+        sources[name] = [.strings(settings.sorted())]
       }
     }
   }

@@ -1,23 +1,21 @@
 public import Artifacts
 public import FleetModel
+internal import NixReading
 
 extension NixEmission {
   /// What a change of a node's own files in the flake, or of its `install.json`, means; `nil` for others.
+  ///
+  /// `UserModuleChanges` covers `disko.nix` and the copies of the user's files, because these depend on one another.
   public static func meaning(of change: FileChange, on node: Node) -> ChangeMeaning? {
     if ["install.json", diskPlanName].contains(change.path) { return DiskChanges.meaning(ofPlan: change) }
     if change.path.hasPrefix(SharedServices.directory) { return services(change, on: node) }
     switch change.path(below: "flake/nodes/\(node.name.value)") {
     case HardwareModule.reportName: return ChangeMeaning(.reboot, "takes effect at the next boot")
     case TestFacts.fileName: return TestFacts.meaning
-    case ModuleSelection.fileName: return .idle("lists the modules whose options the node's other files set")
-    case "disko.nix": return DiskChanges.meaning(ofLayout: change)
+    case ModuleSelection.fileName: return meaning(ofSelection: change)
+    case "installer.nix": return ChangeMeaning(.content, "the node's installer changes")
     case "configuration.nix", "hardware.nix", "network.nix": return module(change, on: node)
     case "services.nix", ServicesModule.stepsName: return services(change, on: node)
-    // `extra.nix` is from earlier versions.
-    case let path? where path == "extra.nix" || path.hasPrefix("own/") || path.hasPrefix("used/"):
-      return path.hasSuffix(".nix")
-        ? module(change, on: node)
-        : ChangeMeaning(.reboot, "your own Nix modules read it; this may need a reboot")
     default: return nil
     }
   }
@@ -26,6 +24,17 @@ extension NixEmission {
 extension NixEmission {
   private static var tooLarge: ChangeMeaning {
     ChangeMeaning(.reboot, "too large to compare: any option may have changed")
+  }
+
+  /// Some of the shared modules take effect without any option.
+  private static func meaning(ofSelection change: FileChange) -> ChangeMeaning {
+    let idle = ChangeMeaning.idle("lists the modules whose options the node's other files set")
+    guard change.kind == .changed else { return idle }
+    let names = [change.former, change.next].map { files in
+      let imports = NixOutline(files.bytes(of: change.path) ?? []).values[["imports"]] ?? []
+      return Set(imports.filter { $0.kind == .path }.compactMap { $0.spelling.split(separator: "/").last })
+    }
+    return .all(names[0].symmetricDifference(names[1]).sorted().map { meaning(ofModule: String($0)) }) ?? idle
   }
 
   private static func module(_ change: FileChange, on node: Node) -> ChangeMeaning {
@@ -43,6 +52,9 @@ struct ModuleChange {
   private let former: NixOutline
   private let next: NixOutline
   private let changed: [NixOutline.Path]
+  private var areServices: Bool = false
+  /// Whether the node had or has a ZFS pool.
+  private var usesZFS: Bool = false
 
   /// `nil` for files that are too large to compare.
   init?(_ change: FileChange, on node: Node) {
@@ -50,6 +62,10 @@ struct ModuleChange {
     self.node = node
     (former, next) = (Self.outline(texts.former), Self.outline(texts.next))
     changed = next.differences(from: former)
+    let layout = change.former.bytes(of: "flake/nodes/\(node.name.value)/disko.nix") ?? []
+    usesZFS =
+      layout.contains("zpool".utf8) || node.ownDisks?.mentions("zpool") == true
+      || OwnDiskCheck.mentions(["zfs", "zpool"], on: node)
   }
 
   /// `services.nix` stands for all of a node's services, and a file that it names for the options of that file.
@@ -60,6 +76,7 @@ struct ModuleChange {
     else { return nil }
     self.node = node
     (former, next) = (was.whole, now.whole)
+    areServices = true
     let own: Set<NixOutline.Path> = (was.options[change.path] ?? []).union(now.options[change.path] ?? [])
     let isList: Bool = change.path == SharedServices.list(of: name)
     changed = now.whole.differences(from: was.whole).filter { isList || own.contains($0) }
@@ -67,64 +84,52 @@ struct ModuleChange {
 
   /// Earlier versions wrote some values without a priority.
   private static func outline(_ text: String) -> NixOutline {
-    NixOutline(text.replacing("= lib.mkOverride \(NixExpression.strongPriority) ", with: "= "))
+    NixOutline(Array(text.replacing("= lib.mkOverride \(NixExpression.strongPriority) ", with: "= ").utf8))
   }
 
   var meaning: ChangeMeaning {
-    let options = NixOptions(node: node, former: former, next: next)
-    let meanings = changed.map { option in
-      option == ["imports"]
-        ? imports
-        : options.meaning(of: option)
-          ?? ChangeMeaning(
-            .restart, "\(option.joined(separator: ".")) changes; restarts the services it affects")
+    let options = NixOptions(node: node, former: former, next: next, areServices: areServices)
+    var meanings: [ChangeMeaning] = changed.map { option in
+      switch option {
+      case ["imports"]: imports
+      case ["networking", "hostId"] where usesZFS: hostIDOnZFS
+      default: options.meaning(of: option) ?? .unclassified(option.prefix(3).joined(separator: "."))
+      }
     }
-    let ports = ChangeMeaning.ports(from: FirewallPorts.all(in: former), to: FirewallPorts.all(in: next))
-    if let meaning = ChangeMeaning.all(meanings + (ports.map { [$0] } ?? [])) { return meaning }
-    return former.others == next.others
-      ? ChangeMeaning.idle("only comments or layout differ")
-      : ChangeMeaning(.restart, "the module is written differently; it may restart services")
+    if let ports = ChangeMeaning.ports(from: FirewallPorts(in: former).open, to: FirewallPorts(in: next).open)
+    {
+      meanings.append(ports)
+    }
+    if former.others != next.others {
+      meanings.append(.unclassified("the module's code", countingAs: .reboot))
+    }
+    return .all(meanings) ?? .idle("no option changes")
+  }
+
+  private var hostIDOnZFS: ChangeMeaning {
+    guard let formerID = former.string(at: ["networking", "hostId"]) else {
+      return ChangeMeaning(.reboot, "the host ID takes effect at the next boot")
+    }
+    // YAML could take an ID such as 12345678, 1234e567 or 0b101010 for a number.
+    let needsQuotes = formerID.hasPrefix("0b") || formerID.allSatisfy { $0.isNumber || $0 == "e" }
+    let line = "host-id: " + (needsQuotes ? "\"\(formerID)\"" : formerID)
+    return ChangeMeaning(
+      .reboot,
+      "the host ID changes, so ZFS will refuse the node's pools at the next boot; add `\(line)` to its profile"
+    )
   }
 
   /// A node's own modules are compared themselves, what they import from elsewhere is not.
   private var imports: ChangeMeaning {
-    let elements = { (outline: NixOutline) in
-      Set(
-        (outline.values[["imports"]] ?? []).joined(separator: " ").split(separator: " ").filter {
-          !["[", "];"].contains($0) && !$0.hasPrefix("./") && !$0.hasPrefix(SharedServices.imported)
-        })
-    }
-    return elements(former) == elements(next)
-      ? ChangeMeaning.idle("imports other files of the node")
-      : ChangeMeaning(.reboot, "imported modules change; this may need a reboot")
-  }
-}
-
-/// The ports that a module opens in the firewall, whoever may use them.
-enum FirewallPorts {
-  static func all(in module: NixOutline) -> Set<String> {
-    var found: Set<String> = []
-    for (path, lines) in module.values where path.starts(with: ["networking", "firewall"]) {
-      for (transport, option) in [("tcp", "allowedTCPPorts"), ("udp", "allowedUDPPorts")]
-      where path.last == option {
-        found.formUnion(numbers(in: lines.joined(separator: " ")).map { "\(transport) \($0)" })
+    let foreignImports = { (outline: NixOutline) in
+      (outline.values[["imports"]] ?? []).filter {
+        $0.kind != .path && !["[", "]"].contains(where: $0.matches)
       }
-      for line in lines { found.formUnion(ports(ofRule: line)) }
     }
-    return found
-  }
-
-  /// The ports of a rule of nft(8): `ip saddr 10.0.0.0/8 tcp dport { 2379, 2380 } accept`.
-  private static func ports(ofRule line: String) -> [String] {
-    let words = line.split(separator: " ").map(String.init)
-    guard let place = words.firstIndex(of: "dport"), place > 0, ["tcp", "udp"].contains(words[place - 1])
-    else {
-      return []
+    guard foreignImports(former) == foreignImports(next) else {
+      return ChangeMeaning(.reboot, "imported modules change; this may need a reboot")
     }
-    return numbers(in: words[(place + 1)...].joined(separator: " ")).map { "\(words[place - 1]) \($0)" }
-  }
-
-  private static func numbers(in text: String) -> [Int] {
-    text.split { !$0.isASCII || !$0.isNumber }.compactMap { Int($0) }
+    return areServices
+      ? .idle("imports other files of the node") : .unclassified("the list of the node's modules")
   }
 }

@@ -1,5 +1,6 @@
 internal import Artifacts
 internal import FleetModel
+internal import NixReading
 internal import NodeUnits
 
 /// What changed options of NixOS mean for a node that switches to the new system.
@@ -7,6 +8,8 @@ struct NixOptions {
   let node: Node
   let former: NixOutline
   let next: NixOutline
+  /// Whether the outlines are those of the node's services, whose accounts cannot log in.
+  var areServices: Bool = false
 
   /// What an option means, wherever it is set; `nil` for one that is not in the table.
   func meaning(of option: NixOutline.Path) -> ChangeMeaning? {
@@ -17,6 +20,8 @@ struct NixOptions {
       return instances(option)
     case ("users", "users") where option.contains("authorizedKeys"):
       return ChangeMeaning(.port, "changes who can log in as \(option[2])")
+    case ("users", _) where areServices && !option.contains("extraGroups") && !option.contains("members"):
+      return ChangeMeaning(.content, "updates the accounts of services")
     case ("packages", let service?):
       return .units(
         restarts: node.services.first { $0.name.value.description == service }?.startedUnits ?? [])
@@ -32,10 +37,16 @@ struct NixOptions {
 
   static let checks = ChangeMeaning(.content, "changes what Nix checks of the system")
   static let firewall: ChangeMeaning = ChangeMeaning(.port, "reconfigures the firewall")
+  static let accounts: ChangeMeaning = ChangeMeaning(.port, "changes accounts, passwords, keys or groups")
+  private static let diskCheck: ChangeMeaning = ChangeMeaning(
+    .content, "changes the disk check of the next installation")
+  private static let bootEntries: ChangeMeaning = ChangeMeaning(.content, "rewrites the boot entries")
 
   /// Options by how they begin; the first that fits counts. A test finds every option in it that this module writes.
   private static let table: [(prefix: String, meaning: ChangeMeaning)] = [
-    ("boot.loader", ChangeMeaning(.content, "rewrites the boot entries")),
+    ("boot.loader.grub.configurationLimit", bootEntries),
+    ("boot.loader.systemd-boot.configurationLimit", bootEntries),
+    ("boot.loader", ChangeMeaning(.reboot, "the boot loader changes; takes effect at the next boot")),
     ("boot.kernel.sysctl", ChangeMeaning(.restart, "restarts systemd-sysctl.service")),
     ("boot", ChangeMeaning(.reboot, "the kernel starts differently; takes effect at the next boot")),
     ("hardware", ChangeMeaning(.reboot, "takes effect at the next boot")),
@@ -59,7 +70,10 @@ struct NixOptions {
     ("imagegen.unlock", ChangeMeaning(.reboot, "disks are unlocked in another way at the next boot")),
     ("imagegen.deploysAsRoot", checks), ("imagegen.existingUnits", checks),
     ("imagegen.existingUsers", checks), ("imagegen.closedPorts", firewall),
-    ("imagegen", ChangeMeaning(.content, "changes the disk check of the next installation")),
+    ("imagegen.disks", diskCheck), ("imagegen.diskOwner", diskCheck), ("imagegen.diskFirmware", diskCheck),
+    ("imagegen.diskPlan", diskCheck), ("imagegen.armedDevices", diskCheck),
+    ("imagegen.refusesUnrecognisedDisks", diskCheck),
+    ("imagegen", .unclassified("a setting of imagegen's modules")),
     ("networking.firewall", firewall),
     ("networking.hosts", ChangeMeaning(.content, "rewrites /etc/hosts")),
     ("networking.hostName", ChangeMeaning(.reboot, "the host name takes effect at the next boot")),
@@ -69,11 +83,11 @@ struct NixOptions {
     ("systemd.network", ChangeMeaning(.port, "reconfigures the network")),
     ("systemd.tmpfiles", ChangeMeaning(.content, "creates directories and sets their permissions")),
     ("services.lvm", ChangeMeaning(.reboot, "volumes are activated differently at the next boot")),
-    ("services.openssh", ChangeMeaning(.restart, "restarts sshd.service")),
+    ("services.openssh", ChangeMeaning(.port, "reconfigures and restarts sshd.service")),
     ("services.first-boot-automation", ChangeMeaning(.restart, "reconfigures the first-boot steps")),
     ("environment.systemPackages", ChangeMeaning(.content, "adds or removes programs")),
-    ("users", ChangeMeaning(.content, "updates user accounts")),
-    ("security.sudo", ChangeMeaning(.content, "rewrites the sudo rules")),
+    ("users", accounts),
+    ("security.sudo", ChangeMeaning(.port, "rewrites the sudo rules")),
     ("nix.gc", ChangeMeaning(.content, "changes when old packages are deleted")),
     ("services.btrfs", ChangeMeaning(.content, "changes when the disks are checked")),
     ("services.zfs", ChangeMeaning(.content, "changes when the disks are checked")),
@@ -122,14 +136,10 @@ struct NixOptions {
   /// Instances of templates, which their target starts.
   private func instances(_ option: NixOutline.Path) -> ChangeMeaning? {
     let units = { (outline: NixOutline) in
-      Set(
-        (outline.values[option] ?? []).joined(separator: " ").split(separator: "\"").filter {
-          $0.contains("@")
-        })
+      Set((outline.values[option] ?? []).map(\.spelling).filter { $0.contains("@") })
     }
     let (old, new) = (units(former), units(next))
-    return .units(
-      starts: new.subtracting(old).map(String.init), stops: old.subtracting(new).map(String.init))
+    return .units(starts: Array(new.subtracting(old)), stops: Array(old.subtracting(new)))
       ?? ChangeMeaning(.content, "the instances are in another order")
   }
 }

@@ -53,13 +53,25 @@ struct FleetReview {
   ) async throws(CommandFailure) {
     let found = head?.findings.without(base?.findings ?? [], file: trees.next) ?? []
     changes += found.map { $0.change() }
+    let formerNames = await compareNodes(base, head)
     // A fleet that cannot be read still has its nodes.
-    if [base, head].allSatisfy({ $0 == nil || $0?.name != nil }) {
-      let (old, new) = (base?.nodes ?? [], head?.nodes ?? [])
-      changes += old.subtracting(new).map { Change(.nodeGoes, "removed from the fleet", [:]).on([$0]) }
-      changes += new.subtracting(old).map { Change(.nodeComes, "added to the fleet", [:]).on([$0]) }
+    guard [base, head].allSatisfy({ $0 == nil || $0?.name != nil }) else { return }
+    let (old, new) = (base?.nodes ?? [], head?.nodes ?? [])
+    let removed = old.subtracting(new).subtracting(formerNames.values)
+    let added = new.subtracting(old).subtracting(formerNames.keys)
+    changes += removed.map { Change(.nodeGoes, "removed from the fleet", [:]).on([$0]) }
+    changes += added.map { Change(.nodeComes, "added to the fleet", [:]).on([$0]) }
+    changes += formerNames.sorted { $0.key < $1.key }.map { name, formerName in
+      Change(.nodeRenamed, "renamed from \(name: formerName)", ["renamedFrom": .string(formerName)]).on([name]
+      )
     }
-    guard let head else { return }
+  }
+
+  /// Adds what the change does to the nodes that both sides have, and returns the former names of those that are renamed.
+  private nonisolated(nonsending) mutating func compareNodes(
+    _ base: FleetVersion?, _ head: FleetVersion?
+  ) async -> [String: String] {
+    guard let head else { return [:] }
     if head.part == nil, base == nil || base?.part != nil {
       changes.append(
         Change(
@@ -67,37 +79,42 @@ struct FleetReview {
           "\(name: head.name ?? head.directory) \(own: base == nil ? "does not pass" : "no longer passes") `imagegen check`, so its nodes are not compared",
           at: Place(file: FleetPlaces.file(of: head.directory)),
           ["fleet": .string(head.name ?? head.directory)]))
-      return
+      return [:]
     }
-    guard let base else { return }
+    guard let base else { return [:] }
     guard let former = base.part, let next = head.part else {
       let (side, error) =
         head.part == nil ? ("before and after", head.firstError) : ("at the base", base.firstError)
       let cause: Sentence = error.map { ": \($0.summary)" } ?? ""
-      return omit(base, head, "it fails `imagegen check` \(own: side)\(cause)", gap: .nodes)
+      omit(base, head, "it fails `imagegen check` \(own: side)\(cause)")
+      return [:]
     }
     guard !former.context.fleet.hasOwnFlake, !next.context.fleet.hasOwnFlake else {
-      return omit(
-        base, head, "only Nix knows what its `flake` does to the nodes, and review does not run Nix")
+      omit(base, head, "only Nix knows what its `flake` does to the nodes, and review does not run Nix")
+      return [:]
     }
-    guard base.name == head.name else { return }
+    var formerNames: [String: String] = [:]
     do throws(CommandFailure) {
       let nodes = try await difference(from: former, base.registry, to: next, head.registry)
-        .filter { base.nodes.contains($0.node) }
+        .filter { $0.status != .added }
+      for node in nodes where node.status != .removed {
+        let formerName =
+          "\(former.context.fleet.name.value)/\((node.status.formerName ?? node.node).fileName)"
+        if formerName != node.node { formerNames[node.node] = formerName }
+      }
       changes += NodeEffects.changes(of: nodes)
-      changes += try boots(
-        of: nodes.filter { !$0.entries.isEmpty && head.nodes.contains($0.node) }, base, head)
+      let changedNodes = nodes.filter { !$0.entries.isEmpty && $0.status != .removed }
+      changes += try boots(of: changedNodes, formerNames: formerNames, base, head)
     } catch {
       let message = trees.head.plain(trees.base.plain(error.message))
-      omit(base, head, "its nodes cannot be compared: \(name: message)", gap: .nodes)
+      omit(base, head, "its nodes cannot be compared: \(name: message)")
     }
+    return formerNames
   }
 
-  private mutating func omit(
-    _ base: FleetVersion, _ head: FleetVersion, _ reason: Sentence, gap: Change.Gap? = nil
-  ) {
+  private mutating func omit(_ base: FleetVersion, _ head: FleetVersion, _ reason: Sentence) {
     let inputs = base.inputs + head.inputs
-    let change = Change.notReviewed(head.directory, reason, gap: gap)
+    let change = Change.notReviewed(head.directory, reason, gap: .nodes)
     if trees.changed.contains(where: { inputs.contains(where: $0.isWithin) }) {
       changes.append(change)
     } else {
@@ -117,6 +134,13 @@ struct FleetReview {
     return try await HostWorkspace(scratch).enter { () async throws(CommandFailure) -> [NodeChanges] in
       var report = try await FleetBuild(former, registry: formerFiles, settings: settings).run().report
       if !report.hasErrors {
+        // A renamed fleet still has the same machines.
+        let (formerName, nextName) = (former.context.fleet.name.value, next.context.fleet.name.value)
+        if formerName != nextName {
+          try onHost { () throws(HostError) in
+            try HostFile.rename("\(out)/\(formerName)", to: "\(out)/\(nextName)")
+          }
+        }
         let found = try FleetDifference(
           next, registry: nextFiles, settings: settings, against: out, scratch: scratch
         )
@@ -129,13 +153,15 @@ struct FleetReview {
   }
 
   private func boots(
-    of nodes: [NodeChanges], _ base: FleetVersion, _ head: FleetVersion
+    of nodes: [NodeChanges], formerNames: [String: String], _ base: FleetVersion, _ head: FleetVersion
   ) throws(CommandFailure) -> [Change] {
     guard !nodes.isEmpty else { return [] }
-    let old = try base.hosts(nodes.map(\.node), in: trees.base)
+    let old = try base.hosts(nodes.map { formerNames[$0.node] ?? $0.node }, in: trees.base)
     let new = try head.hosts(nodes.map(\.node), in: trees.head)
     return nodes.flatMap { node -> [Change] in
-      let before = old.hosts[node.node].flatMap { HostVersion($0, registry: old.registry, in: trees.base) }
+      let before = old.hosts[formerNames[node.node] ?? node.node].flatMap {
+        HostVersion($0, registry: old.registry, in: trees.base)
+      }
       let after = new.hosts[node.node].flatMap { HostVersion($0, registry: new.registry, in: trees.head) }
       guard let before, let after else { return [.notReviewed(node.node, "its boot cannot be simulated")] }
       var boot = BootChanges(base: before, head: after)

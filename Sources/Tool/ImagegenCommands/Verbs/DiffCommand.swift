@@ -3,6 +3,7 @@ internal import CommandLineKit
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
+internal import FleetModel
 internal import Pipeline
 internal import Profiles
 
@@ -10,10 +11,9 @@ internal import Profiles
 enum DiffCommand {
   static func run(_ session: Session) throws(CommandFailure) -> ExitStatus {
     let options = DiffOptions(session)
-    let selection = try FleetSelection(
-      profiles: session.profiles, operands: options.nodes, places: session.places, takesFleets: true
-    )
-    .having(.files)
+    let everything = try FleetSelection(
+      profiles: session.profiles, operands: options.nodes, places: session.places, takesFleets: true)
+    let selection = try everything.having(.files)
     var report = selection.report
     var changes: [NodeChanges] = []
     if !report.hasErrors {
@@ -43,6 +43,9 @@ enum DiffCommand {
       Console.say(
         "warning: \(message), so its files were not compared; `\(imagegen: .build)` runs the step\n")
     }
+    for fleet in everything.parts.map(\.context.fleet) where fleet.hasOwnFlake {
+      Console.say("warning: \(fleet.name.value) has its own `flake`, so its nodes were not compared\n")
+    }
     try Console.print(session.format == .json ? json(changes) : Array(text(changes).utf8))
     guard let limit = options.limit else { return .done }
     return changes.contains { $0.reach(limit) } ? .findings : .done
@@ -51,6 +54,10 @@ enum DiffCommand {
   private static func text(_ changes: [NodeChanges]) -> String {
     var lines: [String] = []
     for node in changes {
+      if let line = line(forWholeNode: node) {
+        lines.append(line)
+        continue
+      }
       let counts = node.counts.map { "\($0.count) \($0.kind)" }
       let unchanged = node.notCompared.isEmpty ? "nothing changes" : "nothing changes in what was compared"
       lines.append("\(node.node): \(counts.isEmpty ? unchanged : counts.joined(separator: ", "))")
@@ -59,6 +66,26 @@ enum DiffCommand {
       lines += node.notCompared.map { "  ? \($0.path)  (not compared: \($0.reason))" }
     }
     return lines.joined(separator: "\n") + "\n"
+  }
+
+  /// Returns the only line of an added or removed node, or `nil` for any other.
+  private static func line(forWholeNode node: NodeChanges) -> String? {
+    switch node.status {
+    case .added: return "\(node.node): added to the fleet"
+    case .removed:
+      let leftData = node.entries.filter { $0.kind != "content" }.map(\.words)
+      return (["\(node.node): removed from the fleet"] + leftData).joined(separator: "; ")
+    case .kept, .renamed: return nil
+    }
+  }
+
+  private static func name(of status: NodeChanges.Status) -> String? {
+    switch status {
+    case .kept: nil
+    case .added: "added"
+    case .removed: "removed"
+    case .renamed: "renamed"
+    }
   }
 
   private static func sign(of entry: NodeChanges.Entry) -> String {
@@ -72,6 +99,7 @@ enum DiffCommand {
   /// What all changes of a node come to.
   private static func sentences(_ node: NodeChanges) -> [String] {
     var lines: [String] = []
+    if let formerName = node.status.formerName { lines.append("renamed from \(formerName)") }
     if !node.wipes.isEmpty {
       lines.append("wipes \(node.wipes.joined(separator: ", ")) when the node is installed again")
     }
@@ -95,6 +123,8 @@ enum DiffCommand {
     let nodes = changes.map { node in
       JSONValue.object([
         "node": .string(node.node),
+        "status": name(of: node.status).map(JSONValue.string),
+        "renamedFrom": node.status.formerName.map(JSONValue.string),
         "wipes": .strings(node.wipes),
         "reboots": .bool(node.reboots),
         "opens": .strings(node.opens),

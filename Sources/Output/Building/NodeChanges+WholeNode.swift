@@ -5,8 +5,13 @@ internal import Encodings
 internal import NodeFiles
 
 extension NodeChanges {
-  /// Names the data of a node that the profiles no longer have. Returns `nil` if its former output shows none.
-  init?(deletedNode name: String, formerFiles files: ComparedFiles) {
+  init(addedNode name: String) {
+    self.init(
+      node: name, status: .added, change: .added, meaning: ChangeMeaning(.restart, "added to the fleet"))
+  }
+
+  /// Describes a node that the profiles no longer have, and the data that its former output shows.
+  init(deletedNode name: String, formerFiles files: ComparedFiles) {
     // First-boot steps write only their markers.
     let unitFiles = files.files(in: "units").filter { !BundleManifest.Unit.isStep(named: $0) }
     let ofUnits = unitFiles.flatMap {
@@ -18,13 +23,15 @@ extension NodeChanges {
     let packages = unitFiles.filter { $0.hasSuffix(".service.d") }.map {
       ChangeMeaning(.restart, "leaves any data of \($0.dropLast(2)) behind")
     }
-    guard let meaning = ChangeMeaning.all([ChangeMeaning.leaving(directories)].compactMap(\.self) + packages)
-    else {
-      return nil
-    }
+    let leftData = ChangeMeaning.all([ChangeMeaning.leaving(directories)].compactMap(\.self) + packages)
     self.init(
-      node: name, entries: [Entry(path: "units", change: .removed, meaning: meaning)], notCompared: [],
-      disks: [],
-      units: UnitTable([]))
+      node: name, status: .removed, change: .removed, meaning: leftData ?? .idle("removed from the fleet"))
+  }
+
+  private init(node: String, status: Status, change: Entry.Change, meaning: ChangeMeaning) {
+    self.init(
+      node: node, status: status, entries: [Entry(path: ".", change: change, meaning: meaning)],
+      notCompared: [],
+      disks: [], units: UnitTable([]))
   }
 }
