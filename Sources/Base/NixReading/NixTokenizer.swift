@@ -153,7 +153,8 @@ public struct NixTokenizer {
       // Nix takes the longest match, and these are in the order that gives it.
       if readPath() || readURI() || readSearchPath() || readIdentifier() || readNumber() { return }
       let length = Self.longSymbols.first { has($0, at: offset) }?.utf8.count ?? 1
-      emit("=;:,.?@!<>+-*/".utf8.contains(first) ? .symbol : .invalid, upTo: offset + length)
+      let isSymbol = length > 1 || "=;:,.?@!<>+-*/".utf8.contains(first)
+      emit(isSymbol ? .symbol : .invalid, upTo: offset + length)
     }
   }
 

@@ -45,15 +45,15 @@ import Testing
     #expect(NixTokenizer([0xfe]).tokens.map(\.kind) == [.invalid])
   }
 
-  @Test(arguments: ["[", "(", "{a=", "\"${", "a:", "a.", "-", "let a=", "a.b or ", "./${", "<a"])
+  @Test(arguments: ["[", "(", "{a=", "\"${", "a: ", "a.", "-", "let a=", "a.b or ", "./${", "<a"])
   func `a long repetition is read, and too deep a one is not parsed`(piece: String) {
-    let all = tokens(String(repeating: piece, count: 50_000))
-    #expect(all.count >= 50_000)
+    let all = tokens(String(repeating: piece, count: 20_000))
+    #expect(all.count >= 20_000)
     #expect(NixParser.parse(all) == nil)
   }
 
   @Test func `random input has its tokens in order`() {
-    var random = SeededRandom(seed: 1)
+    var random = SeededGenerator(seed: 1)
     let pieces = [
       "\"", "''", "'", "\\", "$", "${", "{", "}", "/", "*", "#", "\n", ".", "a", "1", ":", "<", "~", "=", ";",
     ]

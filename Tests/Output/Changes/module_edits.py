@@ -89,6 +89,7 @@ PORT = [
     replace("mk-merge", "port", HEAD + f"{{ config = lib.mkMerge [ {{ }} (lib.mkIf true {{ {PORTS} = [ 80 ]; }}) ]; }}", "80", "81"),
     replace("mk-force", "port", HEAD + f"{{ {PORTS} = [ 80 ]; }}", "[ 80 ]", "lib.mkForce [ 80 ]"),
     replace("condition", "port", HEAD + f"{{ config = lib.mkIf false {{ {PORTS} = [ 80 ]; }}; }}", "false", "true"),
+    replace("operators", "port", HEAD + f"lib.mkIf (true && !(lib ? none) || 1 >= 2) {{ {PORTS} = [ 80 ] ++ [ ]; }}", "80", "81"),
     replace("condition-in-let", "port", f"let on = false; in if on then {{ {PORTS} = [ 80 ]; }} else {{ }}", "false", "true"),
     replace("condition-on-option", "port",
             HEAD + f'{{ time.timeZone = "Etc/UTC"; {PORTS} = lib.optional (config.time.timeZone == "CET") 80; }}', "Etc/UTC", "CET"),
