@@ -62,7 +62,8 @@ class Choices(AppCase):
         self.raise_version()
         self.build()
         selection = self.out / "flake/nodes/one/modules.nix"
-        self.assertEqual(imports(selection), ["deploy-access", "disk-guard", "first-boot-automation", "stale-links"])
+        self.assertEqual(imports(selection), ["boot-entries", "deploy-access", "disk-checks", "disk-guard",
+                                              "first-boot-automation", "stale-links"])
         has_unused_option = "(system [ one-services ]) ? imagegen.existingUnits"
         self.assertFalse(self.value(has_unused_option))
         self.change("echo '{ imagegen.vmTest.leaveOut = true; }' >../own.nix; echo 'nix: own.nix' >>../nodes/one.yaml")

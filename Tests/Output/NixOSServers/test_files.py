@@ -5,7 +5,7 @@ from servers import APP, ServerCase
 
 class Files(ServerCase):
     def check(self, *paths, status=0, module=None, **service):
-        files = {f"file{index}": {"path": path, "text": "text\n"} for index, path in enumerate(paths)}
+        files = {f"file{index}": {"path": path, "text": "# text\n"} for index, path in enumerate(paths)}
         self.write_service("app", **{"files": files} | service)
         self.write_node("web", services=["app"], module=module)
         return [(each["code"], each["severity"], each["help"].split("`")[1]) for each in self.findings(status=status)]

@@ -19,7 +19,7 @@ class SystemFiles(EvaluatedCase):
         # A reserved path ends the check before the others are examined.
         while True:
             remaining = [path for path in paths if path not in codes]
-            self.write_service("app", files={f"file{index}": {"path": path, "text": "text\n"} for index, path in enumerate(remaining)}, **APP)
+            self.write_service("app", files={f"file{index}": {"path": path, "text": "# text\n"} for index, path in enumerate(remaining)}, **APP)
             lines = (self.profiles / "services/app.yaml").read_text().splitlines()
             found = {lines[each["line"] - 1].split()[-1]: each["code"] for each in self.findings(status=1)}
             codes |= found

@@ -116,24 +116,27 @@ extension NixEmission {
   static func meaning(ofModule name: String) -> ChangeMeaning {
     switch name {
     case "default.nix", "node-modules.nix": ChangeMeaning(.restart, "restarts the services it configures")
-    case "deploy-access.nix", "existing-units.nix": NixOptions.checks
+    case "deploy-access.nix", "etc-conflicts.nix", "existing-units.nix": NixOptions.checks
+    case "add-boot-entries.sh", "boot-entries.nix": NixOptions.bootOrder
     case "closed-ports.nix": NixOptions.firewall
     case "await-disk.sh", "data-disks.nix":
       ChangeMeaning(.content, "nodes with data disks wait differently at the next boot")
     case "disk-retry.nix", "disk-wait.nix":
       ChangeMeaning(.content, "encrypted nodes wait differently at the next boot")
-    case "disk-guard", "disk-guard.nix", "disk-plan.nix":
+    case "disk-boot.nix", "disk-checks.nix", "disk-contents.nix", "disk-guard", "disk-guard.nix",
+      "disk-keys.nix", "disk-memory.nix", "disk-plan.nix":
       ChangeMeaning(.content, "changes the disk check of the next installation")
     case "disk-unlock.nix":
       ChangeMeaning(.content, "nodes with `unlock` open their disks differently at the next boot")
-    case "first-boot-automation.nix": ChangeMeaning(.restart, "reconfigures the first-boot steps")
+    case "first-boot-automation.nix", "step-switches.nix":
+      ChangeMeaning(.restart, "reconfigures the first-boot steps")
     case "package.nix": ChangeMeaning(.restart, "the flake builds its packages differently")
     case "prune-links.sh", "stale-links.nix":
       ChangeMeaning(.content, "changes how the links of earlier releases are removed")
     case "vm-choice.nix", "vm-fleet.nix", "vm-guest.nix", "vm-health.sh", "vm-install.nix", "vm-option.nix",
       "vm-secrets.nix", "vm-tests.nix":
       TestFacts.meaning
-    case "netboot-base.nix": ChangeMeaning(.content, "the installer changes")
+    case "netboot-base.nix", "node-installers.nix": ChangeMeaning(.content, "the installer changes")
     default: .unclassified("imagegen's module \(name)")
     }
   }

@@ -13,7 +13,7 @@ extension NixEmission {
     case HardwareModule.reportName: return ChangeMeaning(.reboot, "takes effect at the next boot")
     case TestFacts.fileName: return TestFacts.meaning
     case ModuleSelection.fileName: return meaning(ofSelection: change)
-    case "installer.nix": return ChangeMeaning(.content, "the node's installer changes")
+    case InstallerModule.fileName: return ChangeMeaning(.content, "the node's installer changes")
     case "configuration.nix", "hardware.nix", "network.nix": return module(change, on: node)
     case "services.nix", ServicesModule.stepsName: return services(change, on: node)
     default: return nil

@@ -38,6 +38,7 @@ struct NixOptions {
   static let checks = ChangeMeaning(.content, "changes what Nix checks of the system")
   static let firewall: ChangeMeaning = ChangeMeaning(.port, "reconfigures the firewall")
   static let accounts: ChangeMeaning = ChangeMeaning(.port, "changes accounts, passwords, keys or groups")
+  static let bootOrder: ChangeMeaning = .init(.content, "changes the boot order of the next installation")
   private static let diskCheck: ChangeMeaning = ChangeMeaning(
     .content, "changes the disk check of the next installation")
   private static let bootEntries: ChangeMeaning = ChangeMeaning(.content, "rewrites the boot entries")
@@ -46,6 +47,7 @@ struct NixOptions {
   private static let table: [(prefix: String, meaning: ChangeMeaning)] = [
     ("boot.loader.grub.configurationLimit", bootEntries),
     ("boot.loader.systemd-boot.configurationLimit", bootEntries),
+    ("boot.loader.efi.canTouchEfiVariables", bootOrder),
     ("boot.loader", ChangeMeaning(.reboot, "the boot loader changes; takes effect at the next boot")),
     ("boot.kernel.sysctl", ChangeMeaning(.restart, "restarts systemd-sysctl.service")),
     ("boot", ChangeMeaning(.reboot, "the kernel starts differently; takes effect at the next boot")),
@@ -72,7 +74,8 @@ struct NixOptions {
     ("imagegen.existingUsers", checks), ("imagegen.closedPorts", firewall),
     ("imagegen.disks", diskCheck), ("imagegen.diskOwner", diskCheck), ("imagegen.diskFirmware", diskCheck),
     ("imagegen.diskPlan", diskCheck), ("imagegen.armedDevices", diskCheck),
-    ("imagegen.refusesUnrecognisedDisks", diskCheck),
+    ("imagegen.refusesUnrecognisedDisks", diskCheck), ("imagegen.secretDirectories", diskCheck),
+    ("imagegen.bootEntries", bootOrder),
     ("imagegen", .unclassified("a setting of imagegen's modules")),
     ("networking.firewall", firewall),
     ("networking.hosts", ChangeMeaning(.content, "rewrites /etc/hosts")),

@@ -17,6 +17,10 @@ in
       initrd.postResumeCommands = lib.mkOption { default = ""; };
       initrd.systemd = defaults { enable = false; services = { }; };
     };
+    environment.etc = lib.mkOption {
+      default = { };
+      apply = builtins.mapAttrs (target: entry: { inherit target; enable = true; text = null; } // entry);
+    };
     networking = defaults { hostName = "nixos"; useNetworkd = false; } // {
       firewall = defaults {
         enable = true;
@@ -30,7 +34,7 @@ in
       nftables = defaults { enable = false; };
     };
     services.openssh = defaults { enable = false; settings = { }; };
-    system = defaults { checks = [ ]; };
+    system = defaults { checks = [ ]; } // { nixos = defaults { variant_id = null; }; };
     systemd.services = several { } { requires = [ ]; restartIfChanged = true; };
     systemd.tmpfiles = defaults { rules = [ ]; };
     users = defaults { mutableUsers = true; users = { }; };
