@@ -7,12 +7,20 @@ import re
 import shutil
 import sys
 
+import yaml
 from nixpkgs_copy import nixpkgs_directory
 from real_nixos import ROOT, EvaluationError, disko_directory, nix_programs
 from whole_flake import EVALUATION, Flake, FlakeCase, vm_scripts
 
 PUBLIC_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIB6tWyKlR4FX9iA6TyKWAi1EFEq8hX1zLPHAAkFCDZZ4 operator@example"
 BOTH_TESTS = {"vm_fleet", "vm_install_node01"}
+
+
+def may_have_nixos_nodes(profiles):
+    """NixOS is the default. The profiles are read directly, because some examples build only with the user's programs."""
+    defaults = yaml.safe_load((profiles / "fleet.yaml").read_text()).get("defaults", {})
+    names_nixos = any(re.search(r"\bnixos:", file.read_text()) for file in profiles.rglob("*.yaml"))
+    return names_nixos or "distribution" not in defaults.get("target", {})
 
 
 class ExampleCase(FlakeCase):
@@ -23,10 +31,9 @@ class ExampleCase(FlakeCase):
 
     def check_example(self, path):
         profiles = self.work / "profiles" / path
-        output = self.build(profiles)
-        if type(self) is Examples and not (output / "flake").exists():
+        if not may_have_nixos_nodes(profiles):
             self.skipTest("it has no NixOS node")
-        flake = Flake(output / "flake")
+        flake = Flake(self.build(profiles) / "flake")
         offered = set(flake.list_vm_tests())
         if path in ("plasmacloud", "disks/own-file"):
             self.assertLessEqual(BOTH_TESTS, offered)
