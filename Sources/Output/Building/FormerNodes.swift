@@ -72,9 +72,11 @@ struct FormerNodes {
     let plans = ["install.json", "disks.json"].map { "\(output)/\($0)" }
     let modules = ["network.nix", "disko.nix"].map { "\(directory)/flake/nodes/\(name)/\($0)" }
     let networkDirectory = output + "/files/etc/systemd/network"
-    for path in try plans + modules + Self.list(networkDirectory).map({ "\(networkDirectory)/\($0)" }) {
+    let networkFiles = try Self.list(networkDirectory).map { "\(networkDirectory)/\($0)" }
+    // On a host that configures its own network, only the report has the MAC address.
+    for path in plans + modules + networkFiles + [output + "/report/index.html"] {
       let bytes = try Self.read(path) ?? []
-      words += bytes.split { "\"= \n".utf8.contains($0) }.map { String(decoding: $0, as: UTF8.self) }
+      words += bytes.split { "\"= \n<>,".utf8.contains($0) }.map { String(decoding: $0, as: UTF8.self) }
     }
     var identifiers = Set(
       words.filter { $0.contains(":") }.compactMap { MACAddress($0) }.map(Identifier.macAddress))

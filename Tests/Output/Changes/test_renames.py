@@ -71,6 +71,17 @@ def test_a_disk_name_that_other_machines_can_have_makes_no_rename(tmp_path, devi
     assert statuses(fleet) == {"a": "removed", "b": "added"}
 
 
+def test_a_host_without_nixos_is_known_by_its_mac_address(tmp_path):
+    host = 'mac: "52:54:00:09:00:01"\naddresses: {lan: 10.9.0.11}\ntarget: {distribution: debian, version: "13"}\n'
+    fleet = Fleet(tmp_path)
+    fleet.replace("fleet.yaml", '  target: {nixos: "26.11"}\n', "")
+    fleet.replace("fleet.yaml", "inputs:", "# inputs:")
+    fleet.write({"nodes/a.yaml": "node: a\n" + host})
+    fleet.build_and_commit()
+    replace_node(fleet, "a", "node: b\n" + host)
+    assert statuses(fleet) == {"b": "renamed"}
+
+
 def test_a_renamed_node_is_compared_with_its_former_self(tmp_path):
     fleet = Fleet(tmp_path)
     fleet.write({"nodes/a.yaml": node_profile("a", 11, rest="nix: m.nix\n"), "m.nix": "{ networking.firewall.allowedTCPPorts = [ 80 ]; }"})
