@@ -42,7 +42,7 @@ struct Change: Hashable {
       case .secret: ("change in a store", "changes in stores")
       case .wipe: ("node needs a wipe", "nodes need a wipe")
       case .reboot: ("node needs a reboot", "nodes need a reboot")
-      case .port: ("node has network changes", "nodes have network changes")
+      case .port: ("node has network or login changes", "nodes have network or login changes")
       case .restart: ("node restarts units", "nodes restart units")
       case .reload: ("node reloads units", "nodes reload units")
       case .content: ("node has file changes", "nodes have file changes")
@@ -59,6 +59,8 @@ struct Change: Hashable {
   /// What nobody can rule out because a part was not reviewed.
   enum Gap {
     case findings, nodes
+    /// Any effect on nodes except a wipe, which imagegen never does to those of a user's own flake.
+    case systems
   }
 
   let kind: Kind

@@ -35,7 +35,7 @@ public struct Review {
   }
 
   public func reaches(_ limit: ReviewLimit) -> Bool {
-    changes.contains { limit.kinds.contains($0.kind) || $0.gap == limit.gap }
+    changes.contains { limit.kinds.contains($0.kind) || $0.gap.map(limit.gaps.contains) == true }
   }
 
   /// How much there is of each kind, without those that are none.
@@ -54,7 +54,7 @@ public struct ReviewLimit {
 
   let kinds: Set<Change.Kind>
   /// A part that is not reviewed may have what the limit is to keep out.
-  let gap: Change.Gap
+  let gaps: Set<Change.Gap>
 
   public init(_ word: String) throws(CommandFailure) {
     guard let kind = Change.Kind(rawValue: word), Self.words.contains(word) else {
@@ -69,6 +69,6 @@ public struct ReviewLimit {
         ? [kind]
         : [kind, .broken] + heavier + (kind == .warning ? [.error, .lostDependency] : [])
           + (kind == .content ? [.operators, .secret, .nodeGoes, .nodeComes, .nodeRenamed] : []))
-    gap = heavier.isEmpty ? .findings : .nodes
+    gaps = heavier.isEmpty ? [.findings] : kind == .wipe ? [.nodes] : [.nodes, .systems]
   }
 }

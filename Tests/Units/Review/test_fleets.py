@@ -179,5 +179,6 @@ class NixOS(ReviewCase):
         self.settle()
         self.write({"hosts/a.nix": "{ }\n"})
         self.assertRegex(self.review(), "- profiles/own is not reviewed: only Nix knows")
-        self.user.run("imagegen review main --fail-on port", 1)
+        self.user.run("imagegen review main --fail-on reboot", 1)
+        self.user.run("imagegen review main --fail-on wipe")
         self.assertFalse(any(trace.exists() for trace in self.traces))

@@ -90,7 +90,9 @@ struct FleetReview {
       return [:]
     }
     guard !former.context.fleet.hasOwnFlake, !next.context.fleet.hasOwnFlake else {
-      omit(base, head, "only Nix knows what its `flake` does to the nodes, and review does not run Nix")
+      omit(
+        base, head, "only Nix knows what its `flake` does to the nodes, and review does not run Nix",
+        gap: .systems)
       return [:]
     }
     var formerNames: [String: String] = [:]
@@ -112,9 +114,11 @@ struct FleetReview {
     return formerNames
   }
 
-  private mutating func omit(_ base: FleetVersion, _ head: FleetVersion, _ reason: Sentence) {
+  private mutating func omit(
+    _ base: FleetVersion, _ head: FleetVersion, _ reason: Sentence, gap: Change.Gap = .nodes
+  ) {
     let inputs = base.inputs + head.inputs
-    let change = Change.notReviewed(head.directory, reason, gap: .nodes)
+    let change = Change.notReviewed(head.directory, reason, gap: gap)
     if trees.changed.contains(where: { inputs.contains(where: $0.isWithin) }) {
       changes.append(change)
     } else {
