@@ -72,6 +72,7 @@ extension NodeUnits {
     let meanings = [
       restarting(readers.filter { !reloads($0) }.flatMap(\.startedUnits), on: node),
       .units(reloads: readers.filter(reloads).flatMap(\.startedUnits)),
+      SystemFileMeaning.meaning(of: path.description),
     ]
     if let meaning = ChangeMeaning.all(meanings.compactMap(\.self)) { return meaning }
     if let owner = readers.first {
