@@ -11,12 +11,21 @@ public struct NixParser {
   private let tokens: [NixToken]
   private var index: Int = 0
   private var depth: Int = 0
+  private var isTooDeep: Bool = false
 
   /// Returns `nil` if the tokens are not one expression, or if it is nested too deeply.
   public static func parse(_ tokens: [NixToken]) -> NixSyntax? {
     var parser = NixParser(tokens: tokens)
     let expression = try? parser.parseExpression()
     return parser.index == tokens.count ? expression : nil
+  }
+
+  /// Returns the token at which a file stops being valid Nix, or `nil` if it is valid or too deeply nested to tell.
+  public static func firstInvalidToken(in tokens: [NixToken]) -> NixToken? {
+    var parser = NixParser(tokens: tokens)
+    let expression = try? parser.parseExpression()
+    guard expression == nil || parser.index < tokens.count, !parser.isTooDeep else { return nil }
+    return parser.peek() ?? tokens.last
   }
 
   private init(tokens: [NixToken]) { self.tokens = tokens }
@@ -54,7 +63,8 @@ public struct NixParser {
 
   private mutating func descend() throws {
     depth += 1
-    guard depth <= Self.maximumDepth else { throw SyntaxError() }
+    isTooDeep = depth > Self.maximumDepth
+    if isTooDeep { throw SyntaxError() }
   }
 
   // MARK: Expressions

@@ -46,6 +46,16 @@ struct NixScan {
     paths = paths.filter { seen.insert($0).inserted }
   }
 
+  /// Returns the first syntax error of a file. Unlike Nix, this does not notice undefined names.
+  static func syntaxError(in bytes: [UInt8]) -> Flaw? {
+    if let flaw = NixScan(bytes).flaw { return flaw }
+    return NixParser.firstInvalidToken(in: NixTokenizer(bytes).tokens).map { token in
+      Flaw(
+        line: 1 + bytes[..<token.bytes.startIndex].count { $0 == UInt8(ascii: "\n") }, message: "syntax error"
+      )
+    }
+  }
+
   private mutating func addPath(_ token: NixToken, after previous: NixToken?, line: Int) {
     var text = token.spelling
     if token.kind == .searchPath {

@@ -173,7 +173,7 @@ private struct OwnModuleReading {
 
   // MARK: Syntax
 
-  /// By Nix itself where it is installed, else by quotes and brackets alone.
+  /// By Nix itself where it is installed, else by imagegen's own parser.
   private mutating func checkSyntax() {
     let modules = files.keys.filter { $0.hasSuffix(".nix") }.sorted()
     guard !modules.isEmpty else { return }
@@ -182,7 +182,7 @@ private struct OwnModuleReading {
       return
     }
     for file in modules {
-      if let flaw = files[file].flatMap({ NixScan($0.bytes).flaw }) {
+      if let flaw = files[file].flatMap({ NixScan.syntaxError(in: $0.bytes) }) {
         refuse(file, "\(flaw.line)", flaw.message)
       }
     }
