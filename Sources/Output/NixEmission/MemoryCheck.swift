@@ -28,7 +28,9 @@ struct MemoryCheck {
     // A node starts its services without the files that the build makes, such as the console's password.
     return finding(
       .secretInMemory, "\(path) is gone when \(name) starts again", at: delivered?.span ?? node.name.span,
-      help: "set `secrets-directory: \(persistentDirectory)/secrets`, or add a volume for the file",
+      help: delivered?.span == nil
+        ? "set `secrets-directory: \(persistentDirectory)/secrets`, or add a volume for the file"
+        : "change this path to one in \(persistentDirectory)/secrets, or add a volume for the file",
       severity: delivered == nil ? .warning : nil)
   }
 
@@ -55,7 +57,7 @@ struct MemoryCheck {
       lost.append(("/var/lib/" + node.firstBoot.stateDirectory.value, "the marks of its first boot"))
     }
     lost.removeAll { !isLost($0.path) }
-    guard !lost.isEmpty else { return nil }
+    guard !lost.isEmpty else { return machineID }
     let place: String = persistentDirectory
     var lines: [String] = lost.map {
       #"fileSystems."\#($0.path)" = { device = "\#(place)\#($0.path)"; fsType = "none"; options = [ "bind" ]; };"#
@@ -63,7 +65,7 @@ struct MemoryCheck {
     // NixOS mounts /nix early by itself.
     if hasPersistVolume { lines.append(#"fileSystems."/persist".neededForBoot = true;"#) }
     let directories: String = lost.map(\.path).joined(separator: " ")
-    if isLost("/etc/machine-id"), !OwnDiskCheck.mentions(["machine-id"], on: node) {
+    if losesMachineID {
       lost.append(("/etc/machine-id", "its machine ID"))
       lines.append(#"environment.etc.machine-id.source = "\#(place)/etc/machine-id";"#)
     }
@@ -76,6 +78,20 @@ struct MemoryCheck {
         `mkdir -p \(place) \(directories) && cp -a --parents \(paths) \(place)` there, and add these lines to a module \
         in `nix`: `\(lines.joined(separator: " "))`
         """)
+  }
+
+  private var losesMachineID: Bool {
+    isLost("/etc/machine-id") && !OwnDiskCheck.mentions(["machine-id", "machine_id"], on: node)
+      && !node.kernelArguments.contains { $0.value.hasPrefix("systemd.machine_id=") }
+  }
+
+  /// A node works with a new machine ID, but `journalctl` then shows only the current boot.
+  private var machineID: Diagnostic? {
+    guard losesMachineID else { return nil }
+    return finding(
+      .recordsInMemory, "at each start, \(name) loses its machine ID (/etc/machine-id)", at: node.name.span,
+      help: "add `systemd.machine_id=ID` to `kernel.arguments`, with the ID that `systemd-id128 new` prints",
+      severity: .note)
   }
 
   /// A user's module may mount the path or a directory above it, also through impermanence or preservation.
