@@ -59,6 +59,7 @@ extension Compatibility {
     case dataOfOptionalDependencies
     case passwordsInAllURLs
     case onlyUsedFlakeModules
+    case pathOfExistingUnits
   }
 
   /// A row of the table that `imagegen explain fleet.imagegen` prints.
@@ -248,6 +249,12 @@ extension Compatibility.Change {
         situation: "The files in a generated flake's `modules` directory",
         before: "all of imagegen's",
         after: "those that its nodes use")
+    case .pathOfExistingUnits:
+      .init(
+        since: "0.6.0",
+        situation: "The `PATH` of a task whose service has an `existing-unit` on NixOS",
+        before: "only the system's programs",
+        after: "the unit's `path`, then the system's programs")
     }
   }
 }

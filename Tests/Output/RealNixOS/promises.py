@@ -17,6 +17,16 @@ class Promises(EvaluatedCase):
         self.assertIn("\nX-RestartIfChanged=false\n", service_section)
         self.assertNotRegex(service, "X-RestartIfChanged|X-StopOnRemoval")
 
+    def test_the_job_of_an_existing_unit_finds_that_units_programs_and_the_systems(self):
+        tasks = {"nightly": {"schedule": "daily", "script": "forgejo dump"}}
+        self.write_service("forgejo", tasks=tasks, **{"existing-unit": "forgejo.service"})
+        self.write_service("trim", tasks=tasks, **{"existing-unit": "fstrim.service"})
+        self.write_node("web", services=["forgejo", "trim"], module="services.forgejo.enable = true;")
+        jobs = self.evaluate_nodes('map (job: config.systemd.units."${job}-nightly.service".text) [ "forgejo" "trim" ]')["web"]
+        forgejo, trim = (re.findall(r'(?m)^Environment="?PATH=(.*)', job)[-1] for job in jobs)
+        self.assertRegex(forgejo, "-forgejo-[^:]*/bin:.*/run/current-system/sw/bin")
+        self.assertIn("/run/current-system/sw/bin", trim)
+
     def test_only_physical_x86_servers_get_microcode(self):
         self.write_node("physical")
         self.write_node("guest", disk=single_disk("guest", device="/dev/disk/by-id/virtio-guest"))

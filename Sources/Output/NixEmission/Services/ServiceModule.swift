@@ -83,8 +83,8 @@ struct ServiceModule {
     }
     guard let options else { return }
     var set: NixSet = options.options
-    if let name = pathOwner.flatMap({ UnitOptions.place(of: $0.unitFileName)?.name }) {
-      set.add("path", to: .reference("config", "systemd", "services", name, "path"), origin)
+    if let pathOwner, let name = UnitOptions.place(of: pathOwner.unitFileName)?.name {
+      set.add("path", to: taskPath(of: pathOwner, unitName: name), origin)
     }
     if let service, service.isGenerated, service.unitFileName == unit.name {
       set.add("path", to: path(of: service, on: all.node), origin)
@@ -109,6 +109,16 @@ struct ServiceModule {
     return own.isEmpty ? system : .apply(.reference("lib", "mkMerge"), [.list([.list(own), system])])
   }
 
+  /// The `path` of a scheduled task. An existing unit lacks the system's programs, and may have no options at all.
+  private func taskPath(of service: Service, unitName: String) -> NixExpression {
+    let keys = ["systemd", "services", unitName, "path"].map(NixKey.literal)
+    guard !service.isGenerated else { return .select(.name("config"), keys, fallback: nil) }
+    let system = NixExpression.apply(
+      .reference("lib", "mkOrder"), [.integer(2000), .literals(service.searchPrefixesOnNixOS)])
+    return .apply(
+      .reference("lib", "mkMerge"), [.list([.select(.name("config"), keys, fallback: .list([])), system])])
+  }
+
   private func defaultInterpreters(on node: Node) -> [NixExpression] {
     guard let service, node.compatibility.includes(.interpretersFromPath) else { return [] }
     return Set(service.packagedScripts.compactMap(\.defaultPackage)).sorted().map(ConfigurationModule.package)
@@ -116,7 +126,8 @@ struct ServiceModule {
 
   /// Returns the service if the unit is one of its scheduled tasks, which have to find the same interpreters.
   private func serviceSharingPath(with unit: UnitFile, on node: Node) -> Service? {
-    guard let service, service.isGenerated, node.compatibility.includes(.interpretersFromPath),
+    guard let service, !service.isFilesOnly,
+      node.compatibility.includes(service.isGenerated ? .interpretersFromPath : .pathOfExistingUnits),
       service.tasks.contains(where: {
         $0.schedule != nil && service.unitName(of: $0) + ".service" == unit.name
       })

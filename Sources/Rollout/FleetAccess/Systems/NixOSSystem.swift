@@ -35,7 +35,7 @@ struct NixOSSystem: NodeSystem {
   func taskSetupArguments(for service: Service) -> [String] {
     // Tasks that were written for Debian count on its directory for backups.
     var arguments = ["--directory", "/var/backups"]
-    if service.isGenerated, compatibility.includes(.interpretersFromPath),
+    if compatibility.includes(service.isGenerated ? .interpretersFromPath : .pathOfExistingUnits),
       let unit = service.startedUnits.first
     {
       arguments += ["--path-of", unit]
