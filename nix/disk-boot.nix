@@ -28,29 +28,37 @@ let
         "systemd-boot needs an EFI system partition at ${efi.efiSysMountPoint}; put that file system directly on a partition with `type = \"EF00\";`";
 
   grubESPs = lib.unique (
-    map (boot: if boot.efiSysMountPoint == null then boot.path else boot.efiSysMountPoint) grub.mirroredBoots
+    map (
+      boot: if boot.efiSysMountPoint == null then boot.path else boot.efiSysMountPoint
+    ) grub.mirroredBoots
   );
   grubESPProblems =
     path:
-    lib.optional (config.fileSystems.${path}.fsType or null != "vfat" && config.fileSystems.${path}.fsType or null != "auto")
+    lib.optional
+      (
+        config.fileSystems.${path}.fsType or null != "vfat"
+        && config.fileSystems.${path}.fsType or null != "auto"
+      )
       "GRUB needs a vfat file system at ${path}; mount the ESP there, or set boot.loader.efi.efiSysMountPoint";
 
   # Firmware knows no arrays, so each member must look like a plain file system.
   arrayProblems =
     path:
-    map (_: "the firmware cannot read the array at ${path}; give it `level = 1;` and `metadata = \"1.0\";`") (
-      builtins.filter (
-        array:
-        isArray array
-        && !(
-          toString array.level == "1"
-          && builtins.elem array.metadata [
-            "1.0"
-            "0.90"
-          ]
-        )
-      ) (map containerOf (mountedAt path))
-    );
+    map
+      (_: "the firmware cannot read the array at ${path}; give it `level = 1;` and `metadata = \"1.0\";`")
+      (
+        builtins.filter (
+          array:
+          isArray array
+          && !(
+            toString array.level == "1"
+            && builtins.elem array.metadata [
+              "1.0"
+              "0.90"
+            ]
+          )
+        ) (map containerOf (mountedAt path))
+      );
 
   # An array, a volume group or a pool is encrypted if one of its members is.
   membersOf =
@@ -72,7 +80,8 @@ let
     path: if path == "/" || config.fileSystems ? ${path} then path else fileSystemOf (dirOf path);
   encryptionProblems =
     boot:
-    lib.optional (!grub.enableCryptodisk && builtins.any isEncrypted (mountedAt (fileSystemOf boot.path)))
+    lib.optional
+      (!grub.enableCryptodisk && builtins.any isEncrypted (mountedAt (fileSystemOf boot.path)))
       "GRUB cannot be installed, because ${boot.path} is encrypted; give it a partition outside LUKS, or set boot.loader.grub.enableCryptodisk";
 
   esps =
@@ -81,7 +90,9 @@ let
 in
 {
   imagegen.installation.problems = lib.mkIf config.disko.enableConfig (
-    lib.optionals systemd-boot.enable (builtins.concatMap systemdBootProblems (mountedAt efi.efiSysMountPoint))
+    lib.optionals systemd-boot.enable (
+      builtins.concatMap systemdBootProblems (mountedAt efi.efiSysMountPoint)
+    )
     ++ lib.optionals (grub.enable && grub.efiSupport) (builtins.concatMap grubESPProblems grubESPs)
     ++ lib.optionals grub.enable (builtins.concatMap encryptionProblems grub.mirroredBoots)
     ++ builtins.concatMap arrayProblems esps

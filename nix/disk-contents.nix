@@ -14,7 +14,8 @@ let
     ];
   walk =
     parents: value:
-    [ { inherit parents value; } ] ++ builtins.concatMap (walk ([ value ] ++ parents)) (childrenOf value);
+    [ { inherit parents value; } ]
+    ++ builtins.concatMap (walk ([ value ] ++ parents)) (childrenOf value);
   roots = builtins.concatMap (kind: valuesOf (devices.${kind} or { })) [
     "bcachefs_filesystems"
     "disk"

@@ -108,7 +108,7 @@ let
     stop ${lib.escapeShellArg (builtins.concatStringsSep "\n" installation.problems)}
   '';
   requireKeyFile = file: ''
-    [ -s ${file} ] || stop "the key file ${file} is missing or empty; name its secret in the profile's disk.key-files, or pass it to nixos-anywhere with --disk-encryption-keys"
+    [ -s ${file} ] || stop "the key file ${file} is missing or empty; pass it to nixos-anywhere with --disk-encryption-keys, as imagegen does for the secrets in disk.key-files"
   '';
   requireTerminal = lib.optionalString (installation.needsTerminal or false) ''
     [ -t 0 ] || [ -n "''${IN_DISKO_TEST+set}" ] || stop "disko would ask for a passphrase, and has no terminal; give the disko file a key file, and name its secret in the profile's disk.key-files"
@@ -160,7 +160,9 @@ let
       echo "imagegen: nothing was wiped" >&2
       exit 1
     }
-    ${refuseProblems}${lib.concatStrings (map requireKeyFile installation.keyFiles or [ ])}${requireTerminal}
+    ${refuseProblems}${
+      lib.concatStrings (map requireKeyFile installation.keyFiles or [ ])
+    }${requireTerminal}
     # Booted by imagegen's own image, the disk is given once for each time that an operator armed the node.
     claims=$(command -v imagegen-claim || true)
     # `imagegen install` claims the disk in that image, and says so here after kexec.

@@ -39,7 +39,8 @@ let
     file: item:
     [ (item.preCreateHook or "") ]
     ++ lib.optional (!builtins.elem file (keyFilesOf item)) (item.postCreateHook or "");
-  isCreatedByHook = file: builtins.any (lib.hasInfix file) (builtins.concatMap (hooksBefore file) items);
+  isCreatedByHook =
+    file: builtins.any (lib.hasInfix file) (builtins.concatMap (hooksBefore file) items);
   # disko creates devices and mounts, and its shell expands the names.
   isOrdinaryFile =
     file:
@@ -51,7 +52,9 @@ let
   asksForPassword =
     item:
     item.askPassword or false
-    || (zfsOptionsOf item).keyformat or "none" != "none" && (zfsOptionsOf item).keylocation or "prompt" == "prompt";
+    ||
+      (zfsOptionsOf item).keyformat or "none" != "none"
+      && (zfsOptionsOf item).keylocation or "prompt" == "prompt";
 
   isGoneAtBoot =
     file:
@@ -76,28 +79,54 @@ let
       && lib.hasPrefix "${datasetOf item}/" "${toString fileSystem.device}/"
     ) (builtins.attrValues config.fileSystems);
   changesKeyLocation = builtins.any (
-    item: builtins.match ".*(keylocation|change-key).*" (item.postCreateHook or "" + item.postMountHook or "") != null
+    item:
+    builtins.match ".*(keylocation|change-key).*" (item.postCreateHook or "" + item.postMountHook or "")
+    != null
   ) items;
   lostZFSKeys =
     item:
-    map (
-      file:
-      "ZFS reads the key of ${datasetOf item} from ${file}, which does not exist at boot; add `postCreateHook = \"zfs set keylocation=prompt ${datasetOf item}\";` there"
-    ) (builtins.filter (file: isLost file && isNeededForBoot item && !changesKeyLocation) (zfsKeyFilesOf item));
+    map
+      (
+        file:
+        "ZFS reads the key of ${datasetOf item} from ${file}, which does not exist at boot; add `postCreateHook = \"zfs set keylocation=prompt ${datasetOf item}\";` there"
+      )
+      (
+        builtins.filter (file: isLost file && isNeededForBoot item && !changesKeyLocation) (
+          zfsKeyFilesOf item
+        )
+      );
 
   # systemd asks for the passphrase if the file is missing, and the scripted initrd only if it is told to.
   lostLUKSKeys =
     name: device:
-    lib.optional (
-      !initrd.systemd.enable
-      && device.keyFile != null
-      && !device.fallbackToPassword
-      && device.preOpenCommands == ""
-      && isLost (toString device.keyFile)
-    ) "the initrd reads the key of ${name} from ${toString device.keyFile}, which does not exist at boot; use disko's `passwordFile` in place of `settings.keyFile`";
+    lib.optional
+      (
+        !initrd.systemd.enable
+        && device.keyFile != null
+        && !device.fallbackToPassword
+        && device.preOpenCommands == ""
+        && isLost (toString device.keyFile)
+      )
+      "the initrd reads the key of ${name} from ${toString device.keyFile}, which does not exist at boot; use disko's `passwordFile` in place of `settings.keyFile`";
+
+  supplied = config.imagegen.suppliedKeyFiles;
+  unsupplied = lib.optionals (supplied != null) (
+    lib.subtractLists supplied config.imagegen.installation.keyFiles
+  );
 in
 {
-  imagegen.installation = lib.mkIf config.disko.enableConfig {
+  options.imagegen.suppliedKeyFiles = lib.mkOption {
+    type = lib.types.nullOr (lib.types.listOf lib.types.str);
+    default = null;
+    description = "The key files that the installation brings, or null for a layout of the profile.";
+  };
+
+  config.warnings = map (
+    file:
+    "disko reads the key file ${file} of ${config.networking.hostName}, which the installation does not bring; name its secret in the profile's disk.key-files, or, if you supply it yourself, list it in imagegen.suppliedKeyFiles"
+  ) unsupplied;
+
+  config.imagegen.installation = lib.mkIf config.disko.enableConfig {
     keyFiles = builtins.filter (file: isOrdinaryFile file && !isCreatedByHook file) (
       lib.unique (builtins.concatMap keyFilesOf items)
     );

@@ -9,7 +9,8 @@ let
       !builtins.elem "bind" config.fileSystems.${path}.options
       || builtins.any (mount: mount.mountpoint == path) (builtins.attrValues config.disko.devices.nodev)
     );
-  fileSystemOf = path: if path == "/" || isMountedByInstallation path then path else fileSystemOf (dirOf path);
+  fileSystemOf =
+    path: if path == "/" || isMountedByInstallation path then path else fileSystemOf (dirOf path);
   isInMemory =
     path:
     builtins.elem (config.fileSystems.${fileSystemOf path}.fsType or null) [

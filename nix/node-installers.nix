@@ -15,5 +15,7 @@ let
   };
 in
 builtins.listToAttrs (
-  map installerOf (builtins.filter (name: builtins.pathExists (fileOf name)) (builtins.attrNames fleet.nodes))
+  map installerOf (
+    builtins.filter (name: builtins.pathExists (fileOf name)) (builtins.attrNames fleet.nodes)
+  )
 )

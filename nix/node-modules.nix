@@ -17,6 +17,7 @@ let
     {
       config = lib.mkIf (config.system.nixos.variant_id == "installer") {
         networking.firewall.enable = lib.mkForce false;
+        # Wins over the installer's plain value, and yields to mkForce.
         networking.hostName = lib.mkOverride 90 node.hostName;
         systemd.services.restore-network.enable = false;
       };

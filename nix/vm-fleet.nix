@@ -72,7 +72,9 @@ let
         (override [ "imagegen" "dataDisks" "mounts" ] { })
       ]
       # That step asks every service of the node.
-      ++ lib.optional (off != { }) (override [ "services" "first-boot-automation" "enableHealthCheck" ] false);
+      ++ lib.optional (off != { }) (
+        override [ "services" "first-boot-automation" "enableHealthCheck" ] false
+      );
       _module.args.node = fleet.nodes.${name};
       # The driver makes a Python variable of this, and a node may be called `log` or `global`.
       system.name = lib.mkVMOverride "vm-${name}";

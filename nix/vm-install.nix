@@ -47,19 +47,27 @@ let
     if said > 0 then (said + 1048575) / 1048576 else least / 1048576 + 1048576;
 
   # What `imagegen install` and udev provide on a real machine.
-  keys = lib.concatLists (
-    lib.filter lib.isList (
-      builtins.split "(/run/imagegen/disk-keys/[a-z0-9-]+)" config.disko.devices._create
+  keys =
+    lib.concatLists (
+      lib.filter lib.isList (
+        builtins.split "(/run/imagegen/disk-keys/[a-z0-9-]+)" config.disko.devices._create
+      )
     )
-  );
+    ++ lib.subtractLists keysOfDisko config.imagegen.installation.keyFiles;
+  # disko's test creates these itself, and puts the first into the initrd.
+  keysOfDisko = [
+    "/tmp/secret.key"
+    "/tmp/additionalSecret.key"
+  ];
   prepare = name: disk: ''
     link=${lib.escapeShellArg disk.device}
     mkdir -p "''${link%/*}"
     [ -e "$link" ] || ln -s ${renamed.disko.devices.disk.${name}.device} "$link"
   '';
   preparation = ''
-    mkdir -p /run/imagegen/disk-keys
-    ${lib.concatMapStrings (key: "printf secretsecret >${key}\n") (lib.unique keys)}
+    ${lib.concatMapStrings (key: "mkdir -p ${dirOf key}; printf secretsecret >${key}\n") (
+      lib.unique keys
+    )}
     ${lib.concatStrings (lib.mapAttrsToList prepare disks)}
   '';
   testBoot = config.system.boot.loader.id != "" && (keys == [ ] || tests.bootCommands != "");

@@ -58,6 +58,10 @@ struct ConfigurationModule {
       }
       set.add("secretDirectories", to: .literals(Set(directories).sorted()), first.path.origin)
     }
+    if let disks = node.ownDisks {
+      set.add(
+        "suppliedKeyFiles", to: .literals(disks.keyFiles.map(\.path.value.description)), disks.file.origin)
+    }
     return set
   }
 

@@ -6,7 +6,11 @@ let
   plain = builtins.unsafeDiscardStringContext;
   # The derivations of disko's scripts hide their texts, so these come from a writer that only returns the text.
   textsOfDisko = config.disko.devices._scripts {
-    pkgs = lib.recursiveUpdate evaluated.pkgs { writers.makeScriptWriter = _: _: text: text; };
+    pkgs = lib.recursiveUpdate evaluated.pkgs {
+      writers.makeScriptWriter =
+        _: _: text:
+        text;
+    };
     checked = false;
   };
 

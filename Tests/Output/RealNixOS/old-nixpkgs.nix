@@ -12,8 +12,7 @@
         // {
           makeDBusConf = pkgs.makeDBusConf.override;
           substituteAll =
-            arguments:
-            pkgs.runCommand (baseNameOf arguments.src) arguments "substituteAll $src $out";
+            arguments: pkgs.runCommand (baseNameOf arguments.src) arguments "substituteAll $src $out";
         };
       legacyPackages = lib.genAttrs lib.systems.flakeExposed (
         system:
@@ -27,7 +26,9 @@
       todaysPackages =
         { config, ... }:
         {
-          _module.args.pkgs = lib.mkForce (withFormerNames legacyPackages.${config.nixpkgs.hostPlatform.system});
+          _module.args.pkgs = lib.mkForce (
+            withFormerNames legacyPackages.${config.nixpkgs.hostPlatform.system}
+          );
           # The default comes from an attribute that platforms no longer have.
           system.boot.loader.kernelFile = "bzImage";
           # Today's tools cannot make the old manual.

@@ -10,7 +10,19 @@ let
       name = lib.getName package;
     in
     lib.optionals (main != null) ([ main ] ++ lib.optional (lib.hasPrefix "${name}." main) name);
-  settingsOf = path: lib.mapAttrsToList (type: line: with line; [ type path mode user group age argument ]);
+  settingsOf =
+    path:
+    lib.mapAttrsToList (
+      type: line: with line; [
+        type
+        path
+        mode
+        user
+        group
+        age
+        argument
+      ]
+    );
 in
 {
   toplevel = "${config.system.build.toplevel}";

@@ -35,6 +35,8 @@ QUIET = 'boot.swraid.mdadmConf = "MAILADDR root"; boot.zfs.forceImportRoot = fal
 
 
 class WipingCase(EvaluatedCase):
+    supplies_key = True
+
     def setUp(self):
         super().setUp()
         # Only a key in /tmp or /run is known to be gone at boot.
@@ -44,6 +46,7 @@ class WipingCase(EvaluatedCase):
     def write_layout(self, name, devices, module="", firmware="uefi", **settings):
         self.write(f"{name}-disks.nix", (DEFINITIONS + f"{{ disko.devices = {devices}; }}\n").replace("NODE", name).replace("KEY", self.key))
         wipes = {each: disk(f"{name}-{each}") for each in (["main", "second"] if "arrays" in devices else ["main"])}
+        module += f'imagegen.suppliedKeyFiles = [ "{self.key}" "/etc/passwd" ];' * self.supplies_key
         self.write_node(name, module=QUIET + module, disk={"file": f"{name}-disks.nix", "firmware": firmware, "wipes": wipes}, **settings)
 
     def evaluate_all(self):
@@ -118,6 +121,15 @@ class Keys(WipingCase):
         self.type(f"echo key >{self.key}")
         for node in nodes.values():
             self.assert_accepted(node)
+
+    def test_evaluation_warns_until_the_profile_brings_the_key_file(self):
+        self.supplies_key = False
+        self.write_fleet(secrets={"disk": {"kind": "password"}})
+        self.write_layout("web", 'single { inherit esp; root = luks { passwordFile = "KEY"; }; }')
+        (warning,) = self.evaluate_all()["web"]["warnings"]
+        self.assertIn(f"key file {self.key} of web, which the installation does not bring", warning)
+        self.edit("nodes/web.yaml", "  firmware:", f"  key-files: {{{self.key}: {{secret: disk}}}}\n  firmware:")
+        self.assertEqual(self.evaluate_all()["web"]["warnings"], [])
 
     def test_a_key_that_disko_creates_or_asks_for_needs_no_file(self):
         self.write_layout("hook", 'single { inherit esp; root = luks { passwordFile = "KEY"; preCreateHook = "echo key >KEY"; }; }')

@@ -5,7 +5,8 @@ let
   replaceHaskellPrograms =
     final: _:
     let
-      placeholder = name: final.writeShellScriptBin name "exit 1" // { compiler.bootstrapAvailable = true; };
+      placeholder =
+        name: final.writeShellScriptBin name "exit 1" // { compiler.bootstrapAvailable = true; };
     in
     {
       shellcheck = placeholder "shellcheck";
@@ -13,4 +14,6 @@ let
       nixfmt = placeholder "nixfmt";
     };
 in
-import ./original-default.nix (arguments // { overlays = [ replaceHaskellPrograms ] ++ arguments.overlays or [ ]; })
+import ./original-default.nix (
+  arguments // { overlays = [ replaceHaskellPrograms ] ++ arguments.overlays or [ ]; }
+)

@@ -75,7 +75,7 @@ struct NixOptions {
     ("imagegen.disks", diskCheck), ("imagegen.diskOwner", diskCheck), ("imagegen.diskFirmware", diskCheck),
     ("imagegen.diskPlan", diskCheck), ("imagegen.armedDevices", diskCheck),
     ("imagegen.refusesUnrecognisedDisks", diskCheck), ("imagegen.secretDirectories", diskCheck),
-    ("imagegen.bootEntries", bootOrder),
+    ("imagegen.suppliedKeyFiles", diskCheck), ("imagegen.bootEntries", bootOrder),
     ("imagegen", .unclassified("a setting of imagegen's modules")),
     ("networking.firewall", firewall),
     ("networking.hosts", ChangeMeaning(.content, "rewrites /etc/hosts")),
