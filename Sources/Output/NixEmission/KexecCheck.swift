@@ -9,7 +9,7 @@ enum KexecCheck {
     guard node.isInstalledWithKexec else { return report }
     let name = node.name.value.description
     let help = """
-      boot its own installer, which needs no kexec: set `netboot: {image: {nixos: netboot-\(name)}}`, and \
+      boot its own installer, which needs no kexec: add `image: {nixos: netboot-\(name)}` to its `netboot`, and \
       `imagegen publish` says how to build that directory
       """
     if let link = node.linkLostAfterKexec, let kind = link.virtualKind {

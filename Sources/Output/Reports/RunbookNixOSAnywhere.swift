@@ -41,6 +41,11 @@ struct RunbookNixOSAnywhere {
         """)
       page.commands(netbootNodes.map { "imagegen boot installed \($0) --to /srv/pxe" })
     }
+    for node in nodes where node.hasOwnInstaller && !node.isInstalledWithKexec {
+      page.paragraph(
+        "Boot \(node.name.value) into its own installer first, which is `\(node.installerName)` in the flake."
+      )
+    }
     for node in nodes {
       guard let link = node.linkLostAfterKexec else { continue }
       page.paragraph(
