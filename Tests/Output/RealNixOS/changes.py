@@ -1,12 +1,14 @@
 """NixOS judges `diff` and `review`: the real nixpkgs evaluates the system before and after each edit.
 
-The words on the command line choose edits by name. Without any, all edits are judged.
+$EDITS chooses edits by their names. Without it, all edits are judged.
 """
 
+import os
 import pathlib
 import shutil
 import sys
 import tempfile
+import unittest
 
 from real_nixos import evaluate_with_warnings
 
@@ -53,7 +55,8 @@ def rank(kind):
     return CLASSES.index(kind) if kind else -1
 
 
-def main(chosen):
+def judge(chosen):
+    """Returns what `diff` and `review` get wrong about the chosen edits."""
     edits = [edit for edit in EDITS if not chosen or edit.name in chosen]
     assert len(edits) == len(chosen or EDITS), "an edit of that name does not exist"
     names = [edit.name for edit in edits]
@@ -77,8 +80,9 @@ def main(chosen):
         # Moved text may or may not change the system. Every other edit must, or it would prove nothing.
         if edit.kind and not least and not edit.name.startswith("moved-"):
             failures.append(f"{edit.name} changes nothing")
-    sys.exit("\n".join(failures) or None)
+    return failures
 
 
-if __name__ == "__main__":
-    main(sys.argv[1:])
+class Edits(unittest.TestCase):
+    def test_no_edit_is_called_lighter_than_nixos_finds_it(self):
+        self.assertEqual(judge(os.environ.get("EDITS", "").split()), [])
