@@ -55,9 +55,9 @@ public enum ActivationRules {
       """,
     example: "node: db2  # was db1", instead: "node: db2\nhost-id: \"0a0b0c0d\"  # the ID that deploy prints")
 
-  public static let missingESP: Rule = Rule(
-    "RO188", "missing-esp",
-    finds: "A NixOS node that has not mounted an EFI system partition to which its system writes GRUB.",
+  public static let missingBootDisk: Rule = Rule(
+    "RO188", "missing-boot-disk",
+    finds: "A NixOS node that lacks an EFI system partition or a disk to which its system writes GRUB.",
     why: """
       NixOS fails to update the boot loader, and skips the remaining disks of a mirror. The node would restart its \
       services, and then roll back.
@@ -66,5 +66,7 @@ public enum ActivationRules {
     instead: "systemctl start /boot-second  # on the node, once the disk is back")
 
   /// All of them, in order of code.
-  public static let all = [inhibited, otherSystem, dryRun, missingUnit, failingUnit, newHostID, missingESP]
+  public static let all = [
+    inhibited, otherSystem, dryRun, missingUnit, failingUnit, newHostID, missingBootDisk,
+  ]
 }

@@ -54,8 +54,8 @@ class Storage(OwnDisksCase):
         device, _ = self.evaluate(f'with {WEB}.config; [ fileSystems."/var/lib/nixos".device system.build.toplevel.drvPath ]')
         self.assertEqual(device, "/nix/persist/var/lib/nixos")
 
-    def missing_esps(self):
-        """Gives the node's script the files from which NixOS installs GRUB, and returns the ESPs that it misses."""
+    def missing_places(self):
+        """Gives the node's script the files from which NixOS installs GRUB, and returns the ESPs and disks that it misses."""
         _, traces = evaluate_with_warnings(self.out / "flake", f"""({WEB}.extendModules {{ modules = [ {{ nixpkgs.overlays = [
             (_: pkgs: {{ writeText = name: text: lib.traceIf (name == "grub-config.xml") text (pkgs.writeText name text); }})
           ]; }} ]; }}).config.system.build.installBootLoader.drvPath""")
@@ -69,13 +69,24 @@ class Storage(OwnDisksCase):
             (store / file).write_text(xml.replace('"/boot', f'"{self.path}/boot'))
         scripts = "".join(f". {shlex.quote(str(ROOT))}/Sources/Rollout/NodeConnections/Resources/nixos-{name}.sh; "
                           for name in ("system", "boot-loader"))
-        return re.findall(f"esp.missing {self.path}(.*)", self.type(f"set +e; {scripts} describe_esps {store}/system {store}/system"))
+        output = self.type(f"set +e; {scripts} describe_esps {store}/system {store}/system; describe_boot_disks {store}/system")
+        return re.findall(f".missing (?:{self.path})?(.*)", output)
 
     def test_a_node_knows_the_esps_of_a_mirror_and_a_module_can_leave_one_out(self):
         self.edit("nodes/web.yaml", OWN_FILE,
                   f"layout: mirror, {DEVICE}, volumes: {{root: rest}}, disks: {{second: {{device: /dev/disk/by-id/nvme-c, size: 512GB}}}}")
         self.build()
-        self.assertEqual(self.missing_esps(), ["/boot", "/boot-second"])
+        self.assertEqual(self.missing_places(), ["/boot", "/boot-second"])
         self.add_module('boot.loader.grub.mirroredBoots = lib.mkForce [ { path = "/boot-second"; devices = [ "nodev" ]; } ];')
         self.build()
-        self.assertEqual(self.missing_esps(), ["/boot-second"])
+        self.assertEqual(self.missing_places(), ["/boot-second"])
+
+    def test_a_node_knows_the_disks_of_a_bios_mirror_and_a_module_can_leave_one_out(self):
+        self.edit("nodes/web.yaml", OWN_FILE, f"layout: mirror, firmware: bios, {DEVICE}, volumes: {{root: rest}}, "
+                  "disks: {second: {device: /dev/disk/by-id/nvme-c, size: 512GB}}")
+        self.build()
+        first, second = self.missing_places()
+        self.assertEqual(second, "/dev/disk/by-id/nvme-c")
+        self.add_module(f'boot.loader.grub.devices = lib.mkForce [ "{first}" ];')
+        self.build()
+        self.assertEqual(self.missing_places(), [first])

@@ -119,4 +119,28 @@ import Testing
       """)
     #expect(output == line)
   }
+
+  @Test(arguments: [
+    ("/grub-1", "first,second", "boot-disk.available first\nboot-disk.missing second\n"),
+    ("/grub-2", "first", "boot-disk.available first\nboot-disk.missing second\n"),
+    ("/grub-2", "first,second", ""),
+  ])
+  func `a disk is missing if grub-install would run on it`(grub: String, disks: String, lines: String) throws
+  {
+    let output = try run(
+      """
+      mkdir -p boot/grub && touch first
+      echo "export INSTALL_BOOTLOADER='$PWD/a-install-grub.sh'" >new/bin/switch-to-configuration
+      echo "perl install-grub.pl $PWD/a-grub-config.xml" >a-install-grub.sh
+      {
+        printf '<attr name="%s">\\n  <string value="%s" />\\n</attr>\\n' bootPath "$PWD/boot" grub /grub-2
+        printf '<attr name="devices">\\n<list>\\n'
+        printf '<string value="%s" />\\n' "$PWD/first" "$PWD/second"
+        printf '</list>\\n</attr>\\n'
+      } >a-grub-config.xml
+      printf '%s\\n' grub 2 no "$(echo \(disks) | sed "s|[^,]*|$PWD/&|g")" /boot '{"grub":"\(grub)","grubEfi":""}' >boot/grub/state
+      describe_boot_disks new
+      """)
+    #expect(output == lines)
+  }
 }

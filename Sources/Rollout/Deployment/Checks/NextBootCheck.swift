@@ -13,6 +13,7 @@ struct NextBootCheck {
     plan.orderedSteps.reduce(into: Report()) { report, step in
       report.merge(hostIDFindings(of: step))
       report.merge(efiPartitionFindings(of: step))
+      report.merge(bootDiskFindings(of: step))
     }
   }
 
@@ -61,9 +62,27 @@ struct NextBootCheck {
       help += "; to go on without it, " + helpToUseOnly(partitions.available, on: step.node)
     }
     return step.node.finding(
-      ActivationRules.missingESP,
+      ActivationRules.missingBootDisk,
       message:
         "has not mounted the ESP at \(missingPaths.abridged()), so NixOS cannot update its boot loader",
+      help: help)
+  }
+
+  /// Reports a missing disk on which the new system installs GRUB for BIOS.
+  private func bootDiskFindings(of step: DeploymentStep) -> Report {
+    guard step.changesSystem, let disks = step.systemPreview?.bootDisks, !disks.missing.isEmpty else {
+      return Report()
+    }
+    var help = "connect the disk, or replace it and put the new one into the profile"
+    if !disks.available.isEmpty, step.rollbackTarget == nil {
+      let list = disks.available.map { "\"\(terminalSafe($0))\"" }.joined(separator: " ")
+      help +=
+        "; to go on without it, deploy a module with `boot.loader.grub.devices = lib.mkForce [ \(list) ];`"
+    }
+    return step.node.finding(
+      ActivationRules.missingBootDisk,
+      message:
+        "lacks the disk \(disks.missing.map(terminalSafe).abridged()), so NixOS cannot install GRUB there",
       help: help)
   }
 

@@ -53,6 +53,7 @@ public struct SystemPreview: Hashable, Sendable {
   /// The change of the host ID, if that may keep the node from importing its ZFS pools.
   public let hostIDChange: HostIDChange?
   public let efiPartitions: EFIPartitions
+  public let bootDisks: BootDisks
 
   /// `nil` if the node does not have the system.
   init?(_ output: [UInt8]) {
@@ -67,6 +68,7 @@ public struct SystemPreview: Hashable, Sendable {
     hostKeyDestination = values["host-key.destination"]
     hostIDChange = HostIDChange(answer)
     efiPartitions = EFIPartitions(answer)
+    bootDisks = BootDisks(answer)
     addedUnits = Set(lists["adds"] ?? []).sorted()
     (bootsOnce, countsDown) = (values["boots"] != nil, values["counts"] != nil)
     // As NixOS does it: only what both systems name counts.

@@ -57,9 +57,10 @@ grub_configurations() {
     xargs -r grep -ho '/[^ ]*-grub-config\.xml'
 }
 
-# is_grub_installed XML: whether NixOS has a record of this GRUB, and so does not run grub-install. Older records name no path.
+# is_grub_installed XML grub|grubEfi: whether NixOS has a record of this GRUB, and so does not run grub-install. Older records
+# name no path.
 is_grub_installed() {
-  set -- "$(grub_setting "$1" bootPath)/grub/state" "$(grub_setting "$1" grubEfi)"
+  set -- "$(grub_setting "$1" bootPath)/grub/state" "$(grub_setting "$1" "$2")"
   [ -s "$1" ] && { grep -qF "\"$2\"" "$1" || ! grep -q grubEfi "$1"; }
 }
 
@@ -71,12 +72,25 @@ describe_esps() {
   grub_configurations "$2" | while read -r xml; do
     [ "$(grub_setting "$xml" efiSupport)" = true ] || continue
     esp=$(grub_setting "$xml" efiSysMountPoint)
-    if mountpoint -q "$esp" || [ "$(stat -f -c %T "$esp" 2>/dev/null)" = msdos ] || is_grub_installed "$xml" ||
+    if mountpoint -q "$esp" || [ "$(stat -f -c %T "$esp" 2>/dev/null)" = msdos ] || is_grub_installed "$xml" grubEfi ||
       { has_mount "$2" "$esp" && ! has_mount "$1" "$esp"; }; then
       printf 'esp.available %s\n' "$esp"
     else
       printf 'esp.missing %s\n' "$esp"
     fi
+  done
+}
+
+# describe_boot_disks SYSTEM: prints lines for `BootDisks`. For BIOS, grub-install runs on each disk, unless NixOS has a record
+# of this GRUB on the same disks.
+describe_boot_disks() {
+  grub_configurations "$1" | while read -r xml; do
+    disks=$(sed -n '/<attr name="devices">/,/<\/attr>/s/.* value="\([^"]*\)".*/\1/p' "$xml")
+    recorded=$(sed -n 4p "$(grub_setting "$xml" bootPath)/grub/state" 2>/dev/null | tr , '\n')
+    if is_grub_installed "$xml" grub && [ "$recorded" = "$disks" ]; then continue; fi
+    printf '%s\n' "$disks" | grep '^/' | while read -r disk; do
+      if [ -e "$disk" ]; then printf 'boot-disk.available %s\n' "$disk"; else printf 'boot-disk.missing %s\n' "$disk"; fi
+    done
   done
 }
 

@@ -110,6 +110,7 @@ preview() {
   ! may_have_locked_disks || echo 'disks locked'
   preview_identity "$system"
   describe_esps /run/current-system "$system"
+  describe_boot_disks "$system"
   # The dry run is silent about new units.
   for link in "$system"/etc/systemd/system/*.target.wants/*; do
     [ ! -e "$link" ] || [ -e "/run/current-system${link#"$system"}" ] || printf 'adds %s\n' "${link##*/}"
