@@ -37,6 +37,10 @@ struct HardwareModule {
     }
     let storage = plan.map { StorageOptions(node: node, plan: $0) }
     storage?.add(toBoot: &boot)
+    if let disks = node.ownDisks, hasOwnArray {
+      // mdadm's monitor does not start without somebody to tell.
+      boot.add(["swraid", "mdadmConf"], to: .literal("MAILADDR root\n").asDefault, disks.file.origin)
+    }
     var module = NixSet()
     if isGuest {
       let profile = NixExpression.string([
@@ -145,7 +149,11 @@ struct HardwareModule {
   }
 
   /// The arguments of the module's function.
-  private var arguments: [String] { isGuest ? ["modulesPath"] : needsMicrocode ? ["lib"] : [] }
+  private var arguments: [String] {
+    (needsMicrocode || hasOwnArray ? ["lib"] : []) + (isGuest ? ["modulesPath"] : [])
+  }
+
+  private var hasOwnArray: Bool { node.ownDisks?.mentions("mdadm") == true }
 
   /// Other hypervisors than QEMU have other disks.
   private var hasGuestDisks: Bool { isGuest && node.hasVirtioDisks }

@@ -31,7 +31,7 @@ in
 """
 # The guard's next step after these checks. The machine of this test has no disks.
 PASSES = "is not there"
-QUIET = 'boot.swraid.mdadmConf = "MAILADDR root"; boot.zfs.forceImportRoot = false;'
+QUIET = "boot.zfs.forceImportRoot = false;"
 
 
 class WipingCase(EvaluatedCase):
