@@ -19,7 +19,7 @@ let
   );
 in
 {
-  imports = builtins.filter builtins.pathExists [ ./step-switches.nix ];
+  imports = builtins.filter builtins.pathExists [ (./. + "/step-switches.nix") ];
 
   options.services.first-boot-automation = {
     enable = lib.mkEnableOption "the steps of the first boot";

@@ -59,9 +59,10 @@ let
       load = file: withArguments (directory + "/${file}");
 
       selection = directory + "/modules.nix";
-      shared = if builtins.pathExists selection then selection else ./default.nix;
-      used = files: {
-        imports = builtins.filter (file: builtins.elem file (import shared).imports) files;
+      shared = if builtins.pathExists selection then selection else ./. + "/default.nix";
+      # These are names and not paths, because a flake has only the modules that its nodes use.
+      used = names: {
+        imports = builtins.filter (file: builtins.elem (baseNameOf file) names) (import shared).imports;
       };
 
       # For a system that has the node's disks without its network.
@@ -83,27 +84,27 @@ let
       disks.imports = [
         disko
         (used [
-          ./data-disks.nix
-          ./disk-checks.nix
-          ./disk-guard.nix
-          ./disk-retry.nix
-          ./disk-unlock.nix
-          ./disk-wait.nix
+          "data-disks.nix"
+          "disk-checks.nix"
+          "disk-guard.nix"
+          "disk-retry.nix"
+          "disk-unlock.nix"
+          "disk-wait.nix"
         ])
         (load "disko.nix")
         (load "hardware.nix")
         ownerOfPools
       ];
       network.imports = [
-        (used [ ./closed-ports.nix ])
+        (used [ "closed-ports.nix" ])
         (load "network.nix")
         (inInstaller node)
       ];
       services.imports = [
         (used [
-          ./etc-conflicts.nix
-          ./existing-units.nix
-          ./first-boot-automation.nix
+          "etc-conflicts.nix"
+          "existing-units.nix"
+          "first-boot-automation.nix"
         ])
         ./stale-links.nix
         (load "services.nix")
