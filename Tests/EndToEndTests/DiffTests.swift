@@ -81,7 +81,7 @@ import Testing
       try place.pinNixpkgs()
       try place.require("build", "--all")
       let cases: [(file: String, old: String, new: String, kind: String)] = [
-        ("modules/default.nix", "./disk-guard.nix", "./other.nix", "restart"),
+        ("modules/node-modules.nix", "./stale-links.nix", "./other.nix", "restart"),
         ("modules/disk-guard.nix", "nothing was wiped", "stop", "content"),
         ("modules/netboot-base.nix", "\"installer\"", "\"other\"", "content"),
         ("flake.nix", "nixos-25.11", "nixos-25.05", "reboot"),

@@ -60,7 +60,7 @@ import YAMLSources
     "NB056": "only a node that is to be installed needs it: see SourceTests and Tests/Tool/Commands",
     "NB057": "only an installation is given a mirror: see SourceTests",
     "NB058": "only the build of a root file system asks mirrors: see Tests/VM/machines-virtual",
-    "NB060": "publish reads the image, and check does not: see Tests/Output/NixOSServers",
+    "NB060": "publish reads the image, and check does not: see Tests/Output/NixosServers",
     "CE045": "build reads its previous results, and check does not: see BuiltSecretTests",
     "FL088": "check runs no build step: see Tests/Output/Shipping",
     "FL089": "check runs no build step: see Tests/Output/Shipping",

@@ -4,6 +4,7 @@ The machine boots a small Debian from the network, which installs the boot loade
 Its firmware lists the UEFI shell after the network, so the disk starts only if the installation has listed it.
 """
 
+import itertools
 import pathlib
 import re
 import shutil
@@ -47,7 +48,7 @@ class BootOrder(EvaluatedCase):
         subprocess.run([ROOT / "scripts/lib/unpack", UNPACKED, "efibootmgr", "libefiboot1", "libefivar1", "libpopt0", "systemd-boot"], check=True)
         root = self.path / "root"
         self.type("mkdir -p root/{bin,dev,etc,lib,lib64,proc,run,sys,tmp,usr/bin,usr/lib/systemd/boot,usr/lib/grub} tftp")
-        for name in [*sum(PROGRAMS.values(), []), "bootctl", "grub-install", "mdadm", "mkfs.vfat", "sgdisk"]:
+        for name in [*itertools.chain(*PROGRAMS.values()), "bootctl", "grub-install", "mdadm", "mkfs.vfat", "sgdisk"]:
             self.copy_program(name, root)
         for path, package in re.findall(r"(/nix/store/\w+-([a-z-]+?)-\d[^/]*/bin)", settings["hook"]):
             (root / path[1:]).mkdir(parents=True, exist_ok=True)

@@ -1,10 +1,10 @@
-"""The fleet of NixOSServers/servers.py, evaluated with the real nixpkgs."""
+"""The fleet of NixosServers/servers.py, evaluated with the real nixpkgs."""
 
 import sys
 
 from real_nixos import ROOT, evaluate, evaluate_with_warnings
 
-sys.path.append(str(ROOT / "Tests/Output/NixOSServers"))
+sys.path.append(str(ROOT / "Tests/Output/NixosServers"))
 
 from servers import ServerCase
 

@@ -39,7 +39,7 @@
         modules:
         let
           base = import (head modules) { inherit config lib pkgs; modulesPath = ""; };
-          config.system.build = netbootParts (elemAt modules 1).nixpkgs.hostPlatform // base.system.build;
+          config.system.build = netbootParts (elemAt modules 1).nixpkgs.hostPlatform // base.config.system.build;
         in
         assert base.imports == [ "/installer/netboot/netboot-minimal.nix" ];
         { inherit config; };

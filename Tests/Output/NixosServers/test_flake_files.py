@@ -34,8 +34,7 @@ class FlakeFiles(ServerCase):
     def test_every_module_has_the_files_that_it_reads(self):
         self.write_different_nodes()
         self.build()
-        # These two test whether a file exists or is imported.
-        for file in set(self.flake.rglob("*.nix")) - {self.flake / "modules/node-modules.nix", self.flake / "modules/first-boot-automation.nix"}:
+        for file in self.flake.rglob("*.nix"):
             for path in re.findall(r"(?m)^[^#\n]*?[\s{(](\.\.?/[\w./-]+\.(?:nix|sh))", file.read_text()):
                 self.assertTrue((file.parent / path).exists(), f"{file} reads {path}")
 

@@ -31,7 +31,7 @@ class Gates(ServerCase):
 class Memory(ServerCase):
     def test_the_advice_for_a_root_in_memory_ends_each_finding(self):
         def check(path, status=0, **settings):
-            self.write_service("app", credentials={"token": {"secret": "token", "path": path}}, **APP)
+            self.write_service("app", user="app", credentials={"token": {"secret": "token", "path": path}}, **APP)
             disk = {"layout": "lvm", "device": "/dev/disk/by-id/nvme-a", "size": "512GB", "tmpfs": {"/": "2GiB"},
                     "volumes": {"nix": "40GiB", "data": "rest"}}
             self.write_node("web", services=["app"], disk=disk, **settings)
