@@ -4,9 +4,16 @@ enum BuiltinFile: String, CaseIterable {
 
   var text: String {
     switch self {
-    case .backup: Resource.backup
+    case .backup: Self.backupScript
     }
   }
+
+  /// The script with its parts in place of the lines that load them, so that a node needs only one file.
+  private static let backupScript: String = [
+    ("backup-postgresql.sh", Resource.backupPostgresql),
+    ("backup-files.sh", Resource.backupFiles),
+    ("backup-units.sh", Resource.backupUnits),
+  ].reduce(Resource.backup) { script, part in script.replacing("source \(part.0)\n", with: part.1) }
 
   /// Returns whether a text is the backup script of any version, possibly with edits.
   static func isBackupScript(_ text: String) -> Bool {
