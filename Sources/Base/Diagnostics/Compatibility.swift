@@ -60,6 +60,8 @@ extension Compatibility {
     case passwordsInAllURLs
     case onlyUsedFlakeModules
     case pathOfExistingUnits
+    case savedClusterMembers
+    case majorityBeforeBackup
   }
 
   /// A row of the table that `imagegen explain fleet.imagegen` prints.
@@ -255,6 +257,18 @@ extension Compatibility.Change {
         situation: "The `PATH` of a task whose service has an `existing-unit` on NixOS",
         before: "only the system's programs",
         after: "the unit's `path`, then the system's programs")
+    case .savedClusterMembers:
+      .init(
+        since: "0.6.0",
+        situation: "The directories of a formed cluster's member that the built-in backup does not stop",
+        before: "are not saved, with a warning",
+        after: "are in `{node: data-directories}`")
+    case .majorityBeforeBackup:
+      .init(
+        since: "0.6.0",
+        situation: "A backup would stop a voter that its group cannot spare",
+        before: "it succeeds without that voter's data, or stops a group's only voter",
+        after: "it saves the other data and fails, unless `INTERRUPT` names the group")
     }
   }
 }

@@ -108,7 +108,7 @@ extension CalendarEvent {
   }
 
   /// The smallest value of a part at or after another.
-  private static func next(_ elements: [Element], _ value: Int) -> Int? {
+  static func next(_ elements: [Element], _ value: Int) -> Int? {
     if elements.isEmpty { return value }
     return elements.compactMap { element in
       if element.start >= value { return element.start }

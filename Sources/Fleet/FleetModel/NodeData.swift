@@ -31,6 +31,11 @@ extension Service {
   }
 
   public var restoreTask: ServiceTask? { tasks.first { $0.trigger == .restore } }
+
+  /// Returns the values that the service and its tasks give to a variable.
+  public func values(ofVariable name: String) -> [Sourced<String>] {
+    (plainVariables + tasks.flatMap(\.environment)).filter { $0.name.value.description == name }.map(\.value)
+  }
 }
 
 /// What the `restore` task of one service brings back on a node.
@@ -67,8 +72,14 @@ extension Node {
     service.join != nil || memberships.contains { $0.group.service.value == service.name.value }
   }
 
-  /// In the order in which their tasks run. The data of each service is in one scope at most.
-  public var restoreScopes: [RestoreScope] {
+  /// Whether the service gets its data from a running cluster when the node is replaced, and so is never restored.
+  public func getsDataFromPeers(_ service: Service) -> Bool { mode.value == .join && replicates(service) }
+
+  /// What a restore brings back, in the order in which the tasks run.
+  public var restoreScopes: [RestoreScope] { dataScopes { !getsDataFromPeers($0) } }
+
+  /// Divides the data of the included services among the restore tasks. Each service is in one scope at most.
+  public func dataScopes(including isIncluded: (Service) -> Bool) -> [RestoreScope] {
     let keepers: [Service] = services.filter { $0.restoreTask != nil }
     guard !keepers.isEmpty else { return [] }
     var scopes: [RestoreScope] = keepers.map { keeper in
@@ -77,9 +88,7 @@ extension Node {
       return RestoreScope(service: name, running: requirements(of: name) + (isDatabase ? [name] : []))
     }
     let general: Int = keepers.firstIndex(where: \.isFilesOnly) ?? 0
-    let ownData: [Service] = services.filter {
-      $0.declaresData != false && (mode.value != .join || !replicates($0))
-    }
+    let ownData: [Service] = services.filter { $0.declaresData != false && isIncluded($0) }
     for service in ownData {
       let name: Name = service.name.value
       let index: Int =

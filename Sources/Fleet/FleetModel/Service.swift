@@ -89,6 +89,8 @@ public struct Service: Sendable {
   public var twin: Twin?
   /// Instances of a template unit; empty for an ordinary one.
   public var instances: [Sourced<String>]
+  /// The same as they are written in a unit's name.
+  public var escapedInstances: [String] = []
 
   /// Makes a service with what every one has.
   public init(
@@ -163,6 +165,12 @@ public struct Service: Sendable {
 
   /// The unit that others order themselves after.
   public var unit: String { existingUnit?.value ?? unitName.value + ".service" }
+
+  /// What is started: the unit, or the template's instances.
+  public var startedUnits: [String] {
+    if isFilesOnly { return [] }
+    return instances.isEmpty ? [unit] : escapedInstances.map { "\(unitName.value)@\($0).service" }
+  }
 
   /// The oneshot that makes the node a member, where the service has a join step.
   public var joinUnit: String { Self.joinUnit(of: name.value) }

@@ -52,6 +52,8 @@ public struct NodeAnswer: Hashable, Sendable {
   public let failingUnits: [String]
   /// The files with which netplan or ifupdown configure its interfaces.
   public let networkFiles: [String]
+  /// The lines of its units that set `DIRECTORIES` or `SKIP`, each after its file's name and a colon.
+  public let backupSettings: [String]
   /// The addresses of its interfaces.
   public let addresses: [String]
   /// Its mdraid arrays, in order of name.
@@ -115,6 +117,7 @@ public struct NodeAnswer: Hashable, Sendable {
       question.votingUnits.isEmpty || question.votingUnits.contains(where: active.contains) ? active : []
     failingUnits = units.failing
     networkFiles = lists["network"] ?? []
+    backupSettings = lists["backup"] ?? []
     addresses = lists["address"] ?? []
     arrays = RunningArray.all(in: lines)
     (ufw, ufw6) = (lists["iptables"] ?? [], lists["ip6tables"] ?? [])

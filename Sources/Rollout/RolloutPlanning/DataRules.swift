@@ -22,5 +22,15 @@ public enum DataRules {
     example: "imagegen deploy web1 --restore  # on the server that runs",
     instead: "imagegen deploy web1 --restore  # on its replacement")
 
-  public static let all: [Rule] = [leftBehind, notRestored]
+  public static let lostCluster: Rule = .init(
+    "RO200", "lost-cluster", since: "0.6.0",
+    finds: "A formed cluster with a backup, of which no voter has the data.",
+    why: """
+      A member of a formed cluster starts empty and gets its data from its peers, so none would get any. The backups \
+      of the empty cluster would then displace those with the data.
+      """,
+    example: "fleet: {schema: 1, name: registry, formed: true}  # all machines are new",
+    instead: "fleet: {schema: 1, name: registry}  # until `deploy --restore` has succeeded")
+
+  public static let all: [Rule] = [leftBehind, notRestored, lostCluster]
 }

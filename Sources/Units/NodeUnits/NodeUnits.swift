@@ -90,13 +90,6 @@ extension Service {
       + [runtimeDirectory?.map { "/run/" + $0 }].compactMap(\.self)
     return paths.compactMap { path in TargetPath(path.value).map { Sourced($0, path.origin) } }
   }
-
-  /// What is started: the unit, or the template's instances.
-  public var startedUnits: [String] {
-    if isFilesOnly { return [] }
-    if instances.isEmpty { return [unit] }
-    return instances.map { "\(unitName.value)@\(UnitEscaping.escape($0.value)).service" }
-  }
 }
 
 extension UnitFile.Directive {

@@ -5,17 +5,19 @@ internal import FleetModel
 struct BackupCheck {
   private(set) var report: Report = .init()
   private let node: Node
+  private let job: BackupJob?
 
   init(_ node: Node, in context: FleetContext) {
     self.node = node
+    job = BackupJob(node)
     let fleetBackup = context.backupService
-    let scopes = node.restoreScopes
+    let scopes = node.dataScopes { _ in true }
     guard !node.target.isNixOS, fleetBackup != nil || !scopes.isEmpty else { return }
     checkStoppedUnitsExist(among: Array(context.unitNames.values) + node.services.map(\.unit))
-    // The members of a cluster have each other's data, and a service with a restore task looks after its own.
-    for service in node.services
-    where service.hasData && service.restoreTask == nil && !node.replicates(service) {
+    // A service with a restore task looks after its own data.
+    for service in node.services where service.hasData && service.restoreTask == nil {
       if scopes.isEmpty, let fleetBackup {
+        guard !isSavedByVoter(service, with: fleetBackup, in: context) else { continue }
         reportMissing(fleetBackup, for: service)
       } else if service.isPostgreSQL {
         checkIsRequired(service, by: scopes)
@@ -27,15 +29,22 @@ struct BackupCheck {
     }
   }
 
-  /// The service with imagegen's script, which saves only directories and PostgreSQL.
-  private var standardBackup: Service? { node.services.first(where: \.hasBackupScript) }
+  private var standardBackup: Service? { job?.service }
+
+  /// Returns whether the service is a member without a vote, in a group whose data a voter saves.
+  private func isSavedByVoter(_ service: Service, with backup: Name, in context: FleetContext) -> Bool {
+    node.memberships.contains { membership in
+      !membership.votes && membership.group.service.value == service.name.value
+        && membership.group.voters.contains { context.entry($0.value)?.services.contains(backup) == true }
+    }
+  }
 
   private mutating func reportMissing(_ backup: Name, for service: Service) {
     report.add(
       Diagnostic(
         IntentRules.unkeptDatabase, "the data of \(service.name.value) on \(node.name.value) is in no backup",
         at: service.name.span,
-        help: "add \(backup) to the `services` of \(node.name.value); \(Self.declaration(for: service))",
+        help: "add \(backup) to the `services` of \(node.name.value); \(service.noDataAdvice)",
         node: node.name.value.description))
   }
 
@@ -69,52 +78,30 @@ struct BackupCheck {
         IntentRules.unkeptDatabase, "\(name) names no directory, so the backup has none of its data",
         at: service.existingUnit?.span ?? service.name.span,
         help: "name its directory /var/lib/NAME with `state: {data: {path: NAME}}`\(stop); "
-          + Self.declaration(for: service)))
+          + service.noDataAdvice))
   }
 
   private mutating func checkIsStopped(_ service: Service) {
-    guard service.existingUnit != nil, service.isDependency, let backup = standardBackup else { return }
-    let stopped = backup.words(ofVariable: "STOP")
-    guard !stopped.contains(where: { ExistingUnit.name($0) == service.unit }),
-      !Set(service.dataDirectories).isSubset(of: backup.words(ofVariable: "SKIP"))
+    guard (service.existingUnit != nil && service.isDependency) || node.replicates(service), let job,
+      !job.stops(service), !job.savedDirectories.isDisjoint(with: service.dataDirectories)
     else { return }
-    let units = (stopped + [service.unit]).joined(separator: " ")
     report.add(
       Diagnostic(
         IntentRules.runningDatabase, "the backup reads the files of \(service.name.value) while it runs",
-        at: service.existingUnit?.span,
-        help: "set `STOP: \(units)` in the `environment` of \(backup.name.value)"))
+        at: service.existingUnit?.span ?? service.name.span, help: job.stopAdvice(for: service)))
   }
 
   /// The script skips a unit that its node lacks, because several nodes share `STOP`.
   private mutating func checkStoppedUnitsExist(among units: [String]) {
-    guard let backup = standardBackup else { return }
+    guard let job else { return }
     let stem = { (unit: String) in unit.prefix { $0 != "@" && $0 != "." } }
-    for word in backup.words(ofVariable: "STOP") where !units.map(stem).contains(stem(word)) {
+    for word in job.stoppedUnits where !units.map(stem).contains(stem(word)) {
       guard ExistingUnit.name(word)?.hasSuffix(".service") != false else { continue }
       report.add(
         Diagnostic(
           IntentRules.runningDatabase, "STOP names \(word), which is not the unit of any service",
-          at: backup.plainVariables.first { $0.name.value.description == "STOP" }?.value.span
-            ?? backup.name.span,
+          at: job.span(ofVariable: "STOP"),
           help: "correct or remove it; units are separated by spaces"))
     }
-  }
-
-  private static func declaration(for service: Service) -> String {
-    "or, if it has no data to keep, add `has-data: false` to \(service.name.value)"
-  }
-}
-
-extension Service {
-  fileprivate var hasBackupScript: Bool {
-    files.contains { file in
-      if case .text(let text) = file.content { BuiltinFile.isBackupScript(text.value) } else { false }
-    }
-  }
-
-  fileprivate func words(ofVariable name: String) -> [String] {
-    (plainVariables + tasks.flatMap(\.environment)).filter { $0.name.value.description == name }
-      .flatMap { $0.value.value.split(whereSeparator: \.isWhitespace) }.map(String.init)
   }
 }

@@ -3,14 +3,15 @@ internal import FleetModel
 
 /// References to data directories.
 extension Evaluation {
-  /// `{node: data-directories}`, one on each line: those that the service's restore task keeps, or all without such a task.
+  /// `{node: data-directories}`, one on each line: those that the service saves, or all if it has no restore task.
   mutating func dataDirectories(at span: Span) -> String {
     needsDraft = true
     guard let node = draft else { return "" }
-    let (name, scopes): (Name, [RestoreScope]) = (service.name.value, node.restoreScopes)
-    guard let scope = scopes.first(where: { $0.service == name }) else {
+    let name = service.name.value
+    guard let scope = node.backupScopes.first(where: { $0.service == name }) else {
       return Set(node.services.flatMap(\.dataDirectories)).sorted().joined(separator: "\n")
     }
+    reportUnsavedMembers(of: node, missingFrom: scope, at: span)
     for other in scope.databases where !other.isPostgreSQL && !other.dataDirectories.isEmpty {
       add(
         Diagnostic(
@@ -19,6 +20,22 @@ extension Evaluation {
           help: "remove it from the `requires` of \(name), unless the tasks dump and load its data"))
     }
     return scope.directories.sorted().joined(separator: "\n")
+  }
+
+  /// Warns about each member of a formed cluster that the list lacks only because of the fleet's version.
+  private mutating func reportUnsavedMembers(of node: Node, missingFrom scope: RestoreScope, at span: Span) {
+    let fullScope = node.dataScopes { _ in true }.first { $0.service == scope.service }
+    let job = BackupJob(node).flatMap { $0.service.name.value == scope.service ? $0 : nil }
+    let missing = Set(fullScope?.directories ?? []).subtracting(scope.directories + (job?.skipped ?? []))
+    for member in node.services where !missing.isDisjoint(with: member.dataDirectories) {
+      let upgrade = "set `imagegen: 0.6.0` in fleet.yaml"
+      add(
+        Diagnostic(
+          IntentRules.unkeptDatabase,
+          "this list lacks the directories of \(member.name.value), because its cluster is formed", at: span,
+          help: (job?.hasBuiltinScript == true ? job?.stopAdvice(for: member) ?? upgrade : upgrade)
+            + "; \(member.noDataAdvice)"))
+    }
   }
 
   /// For the `{state: …}` so far, which are those that the unit gets.

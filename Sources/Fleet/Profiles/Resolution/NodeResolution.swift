@@ -147,11 +147,15 @@ public struct NodeResolution {
       }
     }
     markDependencies(of: &node)
-    report.merge(BackupCheck(node, in: context).report)
     if node.target.hasApt { node.repositories = repositories() }
     let promised = promises(of: node)
     node.disk?.state = promised
     node.memberships = memberships()
+    report.merge(BackupCheck(node, in: context).report)
+    if let backup = ClusterBackup(node, entry: entry, in: context) {
+      report.merge(backup.report)
+      backup.configure(&node)
+    }
     node.hosts = hosts()
     node.neighbours = neighbours(of: node)
     node.accounts = accounts(of: node)

@@ -5,7 +5,8 @@
 find_writers() {
   local id link flags
   writers=()
-  unless_vanished find /proc/[0-9]*/{fd,map_files} -type l -perm -u=rw -lname '/*' ! -lname '/dev/*' >"$work/copies/links"
+  LC_ALL=C find /proc/[0-9]*/{fd,map_files} -type l -perm -u=rw -lname '/*' ! -lname '/dev/*' >"$work/copies/links" \
+    2>"$work/errors" || note_uninspected_processes
   # Some of these links have gone by now, or lead to file systems that are closed to root, and so to the backup.
   while read -r id link; do
     flags=$(grep -soP '^flags:\s*\K\d+' "${link%/*/*}/fdinfo/${link##*/}") || flags=0
@@ -75,25 +76,35 @@ prepare_files() {
       checksums[$id]=$(checksum "$file" "$size")
     fi
   done <"$work/copies/files"
+  note_writable_files
   touch "$work/copies/began"
 }
 
-# Notes each open file that was overwritten while restic read it.
+# is_overwritten FILE CHECKSUM EARLIER-SIZE SIZE: without an earlier checksum, a file counts if it has changed and not grown.
+is_overwritten() {
+  local now
+  [[ -n $2 ]] || { [[ $1 -nt $work/copies/began ]] && (($4 <= $3)); return; }
+  now=$(checksum "$1" "${2#* }") || exit
+  [[ $now != "$2" && -e $1 ]]
+}
+
+# Notes each file that was overwritten while restic read it.
 find_overwritten_files() {
   local id size entry file now
   find_writers
-  printf '%s \n' none "${!checksums[@]}" "${!writers[@]}" >"$work/copies/open"
+  find_suspects
+  printf '%s \n' none "${!checksums[@]}" "${!writers[@]}" "${!suspects[@]}" >"$work/copies/open"
   grep -azFf "$work/copies/open" "$work/copies/files" >"$work/copies/candidates" || (($? == 1))
   while IFS= read -r -d '' entry; do
     id=${entry%% *} entry=${entry#* } size=${entry%% *} file=${entry#* }
     now=$(unless_vanished stat -c '%d:%i %s' "$file")
     [[ ${now% *} == "$id" && -z ${journals[$file]-} ]] || continue
-    if [[ -n ${checksums[$id]-} ]]; then
-      now=$(checksum "$file" "$size")
-      [[ $now == "${checksums[$id]}" || ! -e $file ]] || note_inconsistent "${units[$id]}" 'has written to' "$file"
-    elif [[ -n ${writers[$id]-} && $file -nt $work/copies/began ]] && ((${now#* } <= size)); then
-      # It was opened only during the backup, and has changed without growing.
-      note_inconsistent "$(describe_process "${writers[$id]}")" 'has written to' "$file"
+    [[ -n ${checksums[$id]-}${writers[$id]-}${suspects[$id]-} ]] || continue
+    is_overwritten "$file" "${checksums[$id]-${earlier_checksums[$file]-}}" "$size" "${now#* }" || continue
+    if [[ -n ${units[$id]-}${writers[$id]-} ]]; then
+      note_inconsistent "${units[$id]-$(describe_process "${writers[$id]}")}" 'has written to' "$file"
+    else
+      note_inconsistent "${suspects[$id]}" 'cannot be inspected, and may have written to' "$file"
     fi
   done <"$work/copies/candidates"
 }

@@ -1,13 +1,15 @@
 #!/bin/bash
 # backup.sh save [--anew] | restore [DIRECTORY]… | restic ARGUMENT…
 # A snapshot has each directory under its usual name, /postgresql/CLUSTER.sql, and a list of both in /contents.
-# It has the tag `complete`, or `partial` if the files of a database in it may be inconsistent.
+# It has the tag `complete`, or `partial` if the files of a database in it may be inconsistent, or are missing.
+# A partial snapshot also has the tag `consistent` if everything that its /contents lists can be restored.
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
 shopt -s inherit_errexit
-: "${NODE:?}" "${DIRECTORIES?}" "${KEEP:?}" "${SKIP=}" "${STOP=}" "${SNAPSHOT=}"
+: "${NODE:?}" "${DIRECTORIES?}" "${KEEP:?}" "${SKIP=}" "${STOP=}" "${SNAPSHOT=}" "${WAIT=}"
+[[ -n ${IMAGEGEN_CLUSTER-} ]] || IMAGEGEN_CLUSTER={}
 view=/run/restic-backup work=/var/cache/restic-backup known=/var/lib/restic-backup/known
-hold=restic-backup-hold-$$.service
+hold=restic-backup-hold-$$.service vanished=': no such (file or directory|process)$'
 export RESTIC_CACHE_DIR=$work/cache RESTIC_REPOSITORY=${RESTIC_REPOSITORY%$'\n'}
 
 fail() { echo "$*" >&2 && exit 1; }
@@ -20,7 +22,6 @@ identity() { echo "$(stat -L -c %.9W "$2") $1"; }
 
 # Whether the last errors were all about files or processes that no longer exist.
 have_only_vanished() {
-  local vanished=': no such (file or directory|process)$'
   grep -qiE "$vanished" "$work/errors" &&
     ! grep -qviE -e "$vanished" -e '^(Warning: at least one source file could not be read)?$' "$work/errors"
 }
@@ -56,9 +57,25 @@ begin() {
   cd $view
 }
 
+comes_from_peers() { [[ $(cluster_fact --arg name "$1" 'any(.fromPeers[]?; . == $name)') == true ]]; }
+
+# omit DIRECTORY: hides it from restic, and takes it out of the list of contents, with the directories in and around it.
+omit() {
+  local state name
+  [[ -d $view$1 ]] && grep -qxF -e "full $1" -e "empty $1" contents || return 0
+  mount -t tmpfs none "$view$1"
+  while read -r state name; do
+    [[ $name/ == "$1"/* || $1 == "$name"/* ]] || echo "$state $name"
+  done <contents >"$work/copies/contents"
+  cat "$work/copies/contents" >contents
+  omitted+=("$1")
+}
+
 # note NAME DIRECTORY CONTENT: refuses what has lost its data since the last backup, so that this one stays the latest.
+# A member of a formed cluster is exempt, because its replacement starts empty and gets the data from its peers.
 note() {
-  if grep -qxF "full $1" <<<"$before" && { [[ -z $3 ]] || ! grep -qxF "$(identity "$1" "$2")" $known; }; then
+  if grep -qxF "full $1" <<<"$before" && ! comes_from_peers "$1" &&
+    { [[ -z $3 ]] || ! grep -qxF "$(identity "$1" "$2")" $known; }; then
     fail "$1 is empty, or is not the data of the last backup; restore it, or run this task once with \`-- --anew\`"
   fi
   if [[ -n $3 ]]; then echo "full $1"; else echo "empty $1"; fi >>contents
@@ -67,7 +84,9 @@ note() {
 
 source backup-postgresql.sh
 source backup-files.sh
+source backup-uninspected.sh
 source backup-units.sh
+source backup-majority.sh
 
 forget_unfinished() {
   unfinished=$(snapshots unfinished)
@@ -87,13 +106,33 @@ forget_old_snapshots() {
   [[ $1 != complete ]] || patiently forget --host "$NODE" --tag complete --group-by host --prune "${policy[@]}" >/dev/null
 }
 
+# Makes an unfinished snapshot, and notes its $problems. It leaves the units of STOP stopped.
+read_files() {
+  local -A writers=() units=() checksums=() suspects=() earlier_checksums=()
+  problems=()
+  rm -f $work/copies/interrupted
+  # restic makes a snapshot even if it could not read all files, so only its success earns the tag that a restore asks for.
+  forget_unfinished
+  wait_for_turn
+  stop_units
+  ((${#groups[@]} == 0)) || { watch_majority 9<&- & watcher=$!; }
+  prepare_files
+  patiently backup --host "$NODE" --tag unfinished "${excluded[@]}" . || { forget_unfinished && exit 1; }
+  find_overwritten_files
+  for unit in "${held[@]}"; do
+    is_stopped "$unit" || problems[$unit]="$unit was started by force during the backup; run the backup again"
+  done
+}
+
 save() {
   [[ -z $* || $* == --anew ]] || fail "the only argument of save is --anew"
+  [[ $WAIT =~ ^(0|[1-9][0-9]{0,8})?$ ]] || fail "WAIT is $WAIT; set it to a number of seconds in the backup's environment"
   mapfile -t all < <(printf %s "$DIRECTORIES")
   begin "${all[@]}"
   last=$(snapshots complete | tail -n 1) || fail "cannot read the repository; for a new one, run the task \`restic -- init\`"
-  before='' excluded=() held=() stopped=()
-  local -A writers=() units=() checksums=() journals=() problems=()
+  before='' excluded=() held=() stopped=() watcher='' unaskable=() omitted=() omissions=()
+  deadline=$((SECONDS + ${WAIT:-$(cluster_fact '.wait // 0')}))
+  local -A journals=() uninspected=() problems=()
   [[ -z $last || $* == --anew ]] || before=$(restic dump --no-lock "$last" /contents)
   trap 'rm -rf $work/copies; start_again' EXIT
   rm -rf $work/copies && mkdir $work/copies
@@ -103,19 +142,22 @@ save() {
   done
   each_cluster save_cluster
   [[ -e contents ]] || fail "$NODE has nothing to save; give a service \`state\`, or take the backup off this node"
-  # restic makes a snapshot even if it could not read all files, so only its success earns the tag that a restore asks for.
-  forget_unfinished
-  stop_units
-  prepare_files
-  patiently backup --host "$NODE" --tag unfinished "${excluded[@]}" . || { forget_unfinished && exit 1; }
-  find_overwritten_files
-  for unit in "${held[@]}"; do
-    is_stopped "$unit" || problems[$unit]="$unit was started by force during the backup; run the backup again"
+  read_files
+  while [[ -e $work/copies/interrupted ]]; do
+    start_again || fail "a unit of STOP has not started again; see its logs"
+    read_files
   done
   # The snapshot is worth most when a database does not come back.
   local has_started=yes
   start_again || has_started=no
-  if ((${#problems[@]})); then keep_partial_snapshot; else keep_complete_snapshot; fi
+  ((${#omissions[@]} == 0)) || printf '%s\n' "${omissions[@]}" >&2
+  if ((${#problems[@]})); then
+    keep_inconsistent_snapshot
+  elif ((${#omitted[@]})); then
+    keep_incomplete_snapshot
+  else
+    keep_complete_snapshot
+  fi
   [[ $has_started == yes ]] || fail "a unit of STOP has not started again; see its logs"
 }
 
@@ -129,23 +171,52 @@ keep_complete_snapshot() {
   echo "saved snapshot ${new::8}"
 }
 
+# keep_partial_snapshot TAGS
 keep_partial_snapshot() {
-  printf '%s\n' "${problems[@]}" | sort >&2
-  patiently tag --host "$NODE" --tag unfinished --set partial
+  patiently tag --host "$NODE" --tag unfinished --set "$1"
   new=$(snapshots partial | tail -n 1)
   forget_old_snapshots partial
+}
+
+keep_inconsistent_snapshot() {
+  printf '%s\n' "${problems[@]}" | sort >&2
+  keep_partial_snapshot partial
   fail "snapshot ${new::8} is only partial: it has the other data, but a restore does not take it by itself"
 }
 
+keep_incomplete_snapshot() {
+  keep_partial_snapshot partial,consistent
+  local message="snapshot ${new::8} is only partial: it has the other data, but lacks ${omitted[*]}"
+  [[ $(cluster_fact .failsIfIncomplete) != true ]] || fail "$message"
+  echo "warning: $message" >&2
+}
+
+is_saved() { grep -qxF -e "full $1" -e "empty $1" <<<"$saved"; }
+
 require_saved() {
-  grep -qxF -e "full $1" -e "empty $1" <<<"$saved" || fail "snapshot ${SNAPSHOT::8} lacks $1; to leave it empty, name it in SKIP"
+  is_saved "$1" || fail "snapshot ${SNAPSHOT::8} lacks $1; to leave it empty, name it in SKIP"
+}
+
+# Prints the latest snapshot that is complete, or that lacks only directories which are not being restored.
+find_usable_snapshot() {
+  local candidates complete id directory saved
+  complete=$(snapshots complete | tail -n 1)
+  candidates=$(snapshots complete consistent | tac)
+  for id in $candidates; do
+    [[ $id != "$complete" ]] || break
+    saved=$(restic dump --no-lock "$id" /contents)
+    for directory in "${directories[@]}"; do is_saved "$directory" || continue 2; done
+    echo "$id"
+    return
+  done
+  echo "$complete"
 }
 
 choose_snapshot() {
-  local newest risk='a database in it may be damaged'
+  local newest risk='a database in it may be damaged or missing'
   newest=$(snapshots complete partial | tail -n 1)
   [[ -n $newest ]] || fail "the repository has no backup of $NODE; on its first day, deploy with --start-empty"
-  SNAPSHOT=$(snapshots complete | tail -n 1)
+  SNAPSHOT=$(find_usable_snapshot)
   [[ -n $SNAPSHOT ]] ||
     fail "$NODE has only partial snapshots; to restore the latest although $risk, set \`SNAPSHOT: ${newest::8}\` in the backup's environment"
   [[ $newest == "$SNAPSHOT" ]] ||
@@ -153,6 +224,7 @@ choose_snapshot() {
 }
 
 restore() {
+  SKIP+=" $(cluster_fact '.fromPeers // [] | join(" ")')"
   begin "$@"
   [[ -n $SNAPSHOT ]] || choose_snapshot
   saved=$(restic dump --no-lock "$SNAPSHOT" /contents)

@@ -6,7 +6,7 @@ enum IntentRules {
   static let all: [Rule] = [
     idleKey, deferredKey, pathAsSecret, referenceInText, listOnOneLine, changedMeaning, taskAsRoot,
     stateOfInstances, unkeptDatabase, lenientProbe, DroppedItemCheck.rule, unfollowedRedirect,
-    copiedBackupScript, runningDatabase,
+    copiedBackupScript, runningDatabase, backupAgainstMajority,
   ]
 
   static let idleKey = Rule(
@@ -125,7 +125,7 @@ enum IntentRules {
   static let runningDatabase: Rule = .init(
     "PR151", "backup-of-running-database", .warning,
     finds:
-      "A package's database that keeps running during the backup, or an unknown unit in the backup's `STOP`.",
+      "A database or a cluster's member that keeps running during the backup, or an unknown unit in the backup's `STOP`.",
     why: """
       If it writes to its files in place, the backup fails. If it holds its latest data in memory, the snapshot \
       lacks that data.
@@ -133,6 +133,16 @@ enum IntentRules {
     example: "environment: {DIRECTORIES: {node: data-directories}}",
     instead: "environment: {DIRECTORIES: {node: data-directories}, STOP: mariadb.service}",
     ignoreWhen: "Its data is in SQLite, or in files that it writes once, such as uploads.")
+  static let backupAgainstMajority: Rule = .init(
+    "PR152", "backup-against-majority", .warning,
+    finds: "A backup that stops a voter, and cannot ensure both the group's majority and a complete snapshot.",
+    why: """
+      Before the built-in script stops a voter, it asks the other voters whether they are a majority. That needs \
+      three voters, and a TCP port at which they reach each other.
+      """,
+    example: "environment: {STOP: kv.service}  # kv has one voter",
+    instead: "environment: {STOP: kv.service, INTERRUPT: kv}",
+    ignoreWhen: "You accept an outage during the backup. Name the group in `INTERRUPT` to say so.")
 }
 
 extension Diagnostic {

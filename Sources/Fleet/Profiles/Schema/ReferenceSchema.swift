@@ -10,7 +10,7 @@ enum ReferenceSchema {
       ]),
       """
       A fact of this node. cluster-state is new if it bootstraps the cluster and existing if it joins one. \
-      data-directories has a line for each directory that a restore task of this service keeps.
+      data-directories has a line for each directory that the backup of this service has to save.
       """,
       example: "name"),
     reference("port", Grammar.name, "Number of one of this service's ports.", example: "raft"),

@@ -23,6 +23,7 @@ struct DataCheck {
   var report: Report {
     guard plan.options.goal == .release, plan.options.dataChoice != .startEmpty else { return Report() }
     var report = RestoreCheck(plan: plan, suggestions: fleet.suggestions).report
+    report.merge(LostClusterCheck(plan: plan, fleet: fleet).report)
     var emptyDirectories: [Directory] = []
     for target in changes.gained {
       guard let node = plan.steps[target.node]?.node,

@@ -1,3 +1,4 @@
+internal import BundleEmission
 internal import Bundles
 internal import Diagnostics
 internal import FleetAccess
@@ -68,6 +69,13 @@ struct RestoreCheck {
     guard plan.restoredData(on: node.name).isEmpty, plan.snapshot?[node.name] != nil,
       !installerErrors.contains(where: { $0.rule == .occupiedData })
     else { return Report() }
+    let members = node.profile.services.filter(node.profile.getsDataFromPeers).map(\.name.value)
+    if !members.isEmpty, node.profile.restoreScopes.allSatisfy(\.data.isEmpty) {
+      return node.finding(
+        DataRules.notRestored,
+        message: "gets the data of \(members.abridged) from its peers, so nothing is restored there",
+        help: "leave out --restore", severity: .warning)
+    }
     return node.finding(
       DataRules.notRestored, message: "has its data already, so nothing is restored there",
       help: "only if you want to give that data up, follow \"Return to a backup\" in docs/apps/backups.md",

@@ -60,7 +60,7 @@ extension DeploymentPlan {
     return lines
   }
 
-  /// The lines about data that is left behind, reused, created empty or restored.
+  /// The lines about data that is left behind, reused, created empty, restored, or no longer saved.
   private var dataNotes: [String] {
     mergedStepNotes { step in
       let name = step.node.name
@@ -71,6 +71,7 @@ extension DeploymentPlan {
           ? "moves the files in \(directory.path) aside"
           : "uses the data that is in \(directory.path), \(directory.lastWriteDescription)"
       }
+      notes += step.directoriesLeavingBackup.map { "\($0) leaves the backup" }
       notes += emptyData(of: step).map { "\($0) starts empty" }
       return notes + restored.map { "restores \($0)" }
     }

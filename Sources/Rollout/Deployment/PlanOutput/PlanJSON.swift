@@ -63,6 +63,7 @@ public struct PlanJSON {
       "leftData": .strings(ifAny: plan.dataChanges.pathsLeftBehind(on: step.node.name)),
       "emptyData": .strings(ifAny: plan.emptyData(of: step)),
       "restoredData": .strings(ifAny: plan.restoredData(on: step.node.name)),
+      "unsavedData": .strings(ifAny: step.directoriesLeavingBackup),
       "deployed": step.answer?.history.activation?.json,
       "stayingSecrets": step.rollbackTarget == nil ? nil : .strings(step.retainedSecrets),
       "restoredSecrets": step.rollbackTarget == nil ? nil : .strings(step.restoredSecrets),

@@ -66,6 +66,16 @@ sed -n '/|--/h; /32 host LOCAL/{g;s/.* /address /p}' /proc/net/fib_trie
   grep -lsE '^[^#]*\b(ethernets|bonds|bridges|vlans)"?:' /etc/netplan/*.yaml /run/netplan/*.yaml /lib/netplan/*.yaml
   [ ! -x /sbin/ifup ] || grep -lsE '^\s*iface\s.*\s(static|dhcp|auto)\b' /etc/network/interfaces /etc/network/interfaces.d/*
 } | sed 's/^/network /'
+# What the scheduled jobs save. Only a job has a timer of the same name.
+for timer in /etc/systemd/system/*.timer; do
+  job=${timer%.timer}.service
+  [ -f "$job" ] || continue
+  while IFS= read -r line; do
+    case $line in Environment=DIRECTORIES=* | 'Environment="DIRECTORIES='* | Environment=SKIP=* | 'Environment="SKIP='*)
+      printf 'backup %s:%s\n' "$job" "$line" ;;
+    esac
+  done <"$job" || echo "unreadable cannot read $job"
+done
 
 kernel=$(uname -r)
 echo "kernel $kernel"

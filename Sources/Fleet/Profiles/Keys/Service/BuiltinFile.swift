@@ -12,7 +12,9 @@ enum BuiltinFile: String, CaseIterable {
   private static let backupScript: String = [
     ("backup-postgresql.sh", Resource.backupPostgresql),
     ("backup-files.sh", Resource.backupFiles),
+    ("backup-uninspected.sh", Resource.backupUninspected),
     ("backup-units.sh", Resource.backupUnits),
+    ("backup-majority.sh", Resource.backupMajority),
   ].reduce(Resource.backup) { script, part in script.replacing("source \(part.0)\n", with: part.1) }
 
   /// Returns whether a text is the backup script of any version, possibly with edits.

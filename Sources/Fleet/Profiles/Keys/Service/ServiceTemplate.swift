@@ -1,5 +1,6 @@
 internal import Diagnostics
 internal import FleetModel
+internal import SystemdUnits
 internal import YAMLSources
 
 /// A service as declared: what is the same on every node is decoded, what refers to the node is kept
@@ -87,6 +88,7 @@ struct ServiceDecoder {
     service.dependencies = dependencies()
     service.rawDirectives = rawDirectives()
     service.instances = tree.list("instances") { $0 }
+    service.escapedInstances = service.instances.map { UnitEscaping.escape($0.value) }
     contain(&service)
     let excluded = ServiceShape.report(on: tree)
     report.merge(excluded.hasErrors ? excluded : ServiceCheck.report(on: tree))

@@ -1,0 +1,85 @@
+internal import Diagnostics
+internal import FleetModel
+
+/// The service of a node that has imagegen's backup script, or a copy of it, and the settings in its environment.
+struct BackupJob {
+  let service: Service
+  /// Whether the script is this version's own. An older copy knows nothing about clusters.
+  let hasBuiltinScript: Bool
+  private let node: Node
+
+  /// Returns `nil` for a node without such a service.
+  init?(_ node: Node) {
+    for service in node.services {
+      for file in service.files {
+        guard case .text(let text) = file.content, BuiltinFile.isBackupScript(text.value) else { continue }
+        self.service = service
+        self.node = node
+        hasBuiltinScript = text.value == BuiltinFile.backup.text
+        return
+      }
+    }
+    return nil
+  }
+
+  /// The units that `STOP` names, as written.
+  var stoppedUnits: [String] { words(ofVariable: "STOP") }
+  /// The directories and dumps that `SKIP` names.
+  var skipped: [String] { words(ofVariable: "SKIP") }
+  /// The groups for which `INTERRUPT` accepts an outage.
+  var interruptedGroups: [String] { words(ofVariable: "INTERRUPT") }
+
+  /// The directories that the job is responsible for and does not skip.
+  var savedDirectories: Set<String> {
+    let scope = node.backupScopes.first { $0.service == service.name.value }
+    return Set(scope?.directories ?? node.services.flatMap(\.dataDirectories)).subtracting(skipped)
+  }
+
+  /// Returns whether `STOP` names a service, or one that it requires.
+  func stops(_ other: Service) -> Bool {
+    let required = node.requirements(of: other.name.value)
+    let services = [other] + node.services.filter { required.contains($0.name.value) }
+    let units = services.flatMap { $0.startedUnits + $0.rawRequirements }
+    return stoppedUnits.compactMap(ExistingUnit.name).contains(where: units.contains)
+  }
+
+  /// Returns the help that tells an operator how to stop a service during the backup.
+  func stopAdvice(for other: Service) -> String {
+    let units = (stoppedUnits + other.startedUnits).joined(separator: " ")
+    return "set `STOP: \(units)` in the `environment` of \(service.name.value)"
+  }
+
+  /// Returns where the profile sets a variable, or else where it names the service.
+  func span(ofVariable name: String) -> Span? {
+    service.values(ofVariable: name).first?.span ?? service.name.span
+  }
+
+  private func words(ofVariable name: String) -> [String] {
+    service.values(ofVariable: name).flatMap { $0.value.split(whereSeparator: \.isWhitespace) }
+      .map(String.init)
+  }
+}
+
+extension Node {
+  /// What the service of each restore task saves. Unlike `restoreScopes`, this includes the members of formed clusters.
+  ///
+  /// A running member can make a backup fail. So a fleet of an earlier version saves only those that stop anyway.
+  var backupScopes: [RestoreScope] {
+    guard !compatibility.includes(.savedClusterMembers) else { return dataScopes { _ in true } }
+    let job = BackupJob(self).flatMap { $0.hasBuiltinScript ? $0 : nil }
+    return dataScopes { service in
+      !getsDataFromPeers(service) || (service.restoreTask == nil && job?.stops(service) == true)
+    }
+  }
+}
+
+extension Service {
+  /// The end of each help about data that is not saved.
+  var noDataAdvice: String { "or, if it has no data to keep, add `has-data: false` to \(name.value)" }
+
+  /// The units with which the directives under `unit` make the service stop.
+  fileprivate var rawRequirements: [String] {
+    rawDirectives.filter { ["Requires", "Requisite", "BindsTo", "PartOf"].contains($0.key) }
+      .flatMap { $0.value.value.split(separator: " ") }.map(String.init)
+  }
+}
