@@ -267,8 +267,8 @@ extension Compatibility.Change {
       .init(
         since: "0.6.0",
         situation: "A backup would stop a voter that its group cannot spare",
-        before: "it succeeds without that voter's data, or stops a group's only voter",
-        after: "it saves the other data and fails, unless `INTERRUPT` names the group")
+        before: "it saves the other data and succeeds, with a warning",
+        after: "it saves the other data and fails")
     }
   }
 }

@@ -103,12 +103,11 @@ class ClusterBackups(ShopCase):
         self.user.run("imagegen build shop")
         self.assertEqual(self.setting("db2", "backup-save.timer", "OnCalendar"), "05:00")
 
-    def test_a_group_of_one_has_to_accept_an_outage(self):
-        self.user.edit(", db2, db3]", "]", "fleet.yaml")
-        self.user.run("rm profiles/shop/nodes/db[23].yaml")
+    def test_a_group_that_cannot_be_asked_has_to_accept_an_outage(self):
+        self.user.edit("tcp", "udp", "services/db.yaml")
         self.add("services/db.yaml", "requires: [app]")
         self.set("STOP: app.service")
-        self.follow("PR152", "no majority without this voter", "INTERRUPT")
+        self.follow("PR152", "cannot ask the others", "INTERRUPT")
         self.assertEqual(self.warnings(), [])
         self.user.edit("INTERRUPT: db", "INTERRUPT: db dc", "services/backup.yaml")
         self.assertIn("INTERRUPT names dc", str(self.warnings()))

@@ -52,6 +52,7 @@ class ClusterCase(BackupCase):
         retarget(self.profiles)
         secrets = re.findall("  backup-.*", self.type(f"{COMMIT}; imagegen init profiles/registry --backup"))
         self.append("fleet.yaml", "\n".join(["secrets:", *secrets]))
+        self.replace("services/kv.yaml", "2379, from: [peers]", "2379, from: [clients]")
         self.replace("fleet.yaml", "[kv]", "[kv, notes, backup]")
         self.configure(re.search("(?s)PR151.*?`(STOP: .*?)`", self.type("imagegen check"))[1])
         self.start_hosts()
@@ -59,6 +60,7 @@ class ClusterCase(BackupCase):
         for node in NODES:
             self.type(f"imagegen lab run {node} restic -- init")
         self.declare_formed()
+        self.assertNotRegex(self.type("imagegen lab deploy registry --yes"), "PR145|PR15|leaves the backup")
         self.etcd = PlainEtcd()
 
     def append(self, file, text):
@@ -77,7 +79,6 @@ class ClusterCase(BackupCase):
 
     def declare_formed(self):
         self.replace("fleet.yaml", "name: registry,", "name: registry, formed: true,")
-        self.assertNotRegex(self.type("imagegen lab deploy registry --yes"), "PR1[45]|leaves the backup")
 
     def start_hosts(self):
         """Also moves this process into the hosts' network."""
@@ -135,8 +136,11 @@ class LostCluster(ClusterCase):
         self.replace_hosts(*NODES)
         self.assertRegex(self.type("! imagegen lab deploy registry --restore --yes"), "(?s)RO200.*Restore a whole cluster")
         self.replace("fleet.yaml", " formed: true,", "")
-        self.follow(re.search("(?s)## Restore a whole cluster\n.*?```sh\n(.*?)```", BACKUPS)[1])
+        majority, others = re.findall("(?s)```sh\n(.*?)```", BACKUPS.split("## Restore a whole cluster")[1].split("\n## ")[0])
+        self.follow(majority)
         self.declare_formed()
+        self.replace("fleet.yaml", "voters:", "leader: node02, voters:")
+        self.follow(others.replace("remove node01", "remove node01 --yes"))
         self.etcd.put(NODES["node01"], 0, 30)
         restored = [self.etcd.numbers(address) for address in NODES.values()]
         self.assertEqual(restored, [restored[0]] * 3)
@@ -151,7 +155,7 @@ class MissingVoter(ClusterCase):
         self.append("services/kv.yaml", "requires: [notes]")
         self.configure("STOP: notes")
         self.configure("WAIT: 20")
-        self.assertNotRegex(self.type("imagegen lab deploy registry --yes"), "PR1[45]")
+        self.assertNotRegex(self.type("imagegen lab deploy registry --yes"), "PR145|PR15")
         self.on("""printf '#!/bin/sh\\n[ "$2" != backup ] || [ -e /run/go ] || { touch /run/reading; until [ -e /run/go ]; do sleep 1; done; }
             exec /usr/bin/restic "$@"' >/usr/local/bin/restic; chmod +x /usr/local/bin/restic""", "node01")
         self.start_job("node01")
@@ -189,7 +193,8 @@ class ReplacedMember(ClusterCase):
         self.assertRegex(self.type("imagegen lab run node03 save"), "warning: snapshot .* lacks /var/lib/kv")
         self.on("systemctl start kv", "node02")
 
-        self.type("imagegen lab remove node03 --yes")
+        # etcd removes no member until the others have been connected for five seconds.
+        self.type("sleep 10; imagegen lab remove node03 --yes")
         self.replace_hosts("node03")
         said = self.type("imagegen lab deploy registry --restore --yes")
         self.assertEqual(re.findall("restores (/\\S+)", said), ["/var/lib/notes"])

@@ -30,14 +30,6 @@ extension ClusterBackup {
   private func warning(aboutStoppedVoterOf group: VoterGroup) -> Diagnostic? {
     let name = group.name
     let alternative = interruptAdvice(for: name)
-    if !group.canSpareVoter {
-      let outcome =
-        isStrict && job.hasBuiltinScript
-        ? "cannot stop \(group.service.name.value), and so always fails" : "takes \(name) down"
-      return warning(
-        "the backup \(outcome): \(name) has no majority without this voter",
-        help: "give \(name) three voters; \(alternative)")
-    }
     if !job.hasBuiltinScript {
       return warning(
         "this copy of the backup script stops a voter of \(name) without asking the others",

@@ -24,7 +24,7 @@ struct ClusterBackup {
     }
   }
 
-  /// Whether the job fails rather than stop a group that is too small, or succeed without a voter's data.
+  /// Whether the job fails if it has to leave out a voter's data.
   var isStrict: Bool { node.compatibility.includes(.majorityBeforeBackup) }
 
   /// Gives the job a time of its own among the voters, and the variable that describes the clusters to its script.
@@ -78,9 +78,8 @@ struct ClusterBackup {
   /// Returns what backup-majority.sh reads. It stops the voter of a group that is not listed without asking.
   private func facts(turn: (index: Int, count: Int)?) -> JSONValue {
     guard let turn else { return .object(["fromPeers": .strings(dataFromPeers)]) }
-    let guardedGroups = groups.filter { group in
-      !job.interruptedGroups.contains(group.name.description)
-        && (group.canSpareVoter ? group.canAskMajority : isStrict)
+    let guardedGroups = groups.filter {
+      $0.canAskMajority && !job.interruptedGroups.contains($0.name.description)
     }
     let directories = node.services.filter { !$0.dataDirectories.isEmpty }.flatMap { service in
       service.startedUnits.map { JSONValue.Member($0, .strings(service.dataDirectories)) }

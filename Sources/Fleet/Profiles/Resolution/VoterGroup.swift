@@ -41,8 +41,6 @@ struct VoterGroup {
   }
 
   var name: Name { group.name.value }
-  /// Whether the group has a majority while one voter is stopped.
-  var canSpareVoter: Bool { group.voters.count > group.majority }
   /// Whether enough other voters can be asked to prove a majority.
   var canAskMajority: Bool { others.count >= group.majority }
 

@@ -75,26 +75,18 @@ spare_group() {
     # shellcheck disable=SC2046  # These are lists of units.
     spared=$(cluster_fact '.directories[$ARGS.positional[]][]?' --args $(parts_of "$name") $(group_fact "$1" '.units[]'))
     while read -r directory; do [[ -z $directory ]] || omit "$directory"; done <<<"$spared"
-    omissions+=("$name was not stopped, because $1 would have lost its majority: $2")
+    omissions+=("$name was not stopped, because $1 would have lost its majority: $2; run the backup again when the voters are ready")
   done
   STOP=$remaining
 }
 
-# Fills $groups with those whose voter STOP would stop, and that can spare one.
+# Fills $groups with those whose voter STOP would stop, and whose other voters can be asked.
 find_groups() {
   local group names
   groups=()
   # shellcheck disable=SC2086  # This is a list of units.
   names=$(groups_stopped_with $STOP)
-  for group in $names; do
-    [[ " ${unaskable[*]} " != *" $group "* ]] || continue
-    if [[ $(group_fact "$group" '(.others | length) < .majority') == true ]]; then
-      spare_group "$group" "it has too few voters; to accept an outage, add $group to INTERRUPT in the backup's environment"
-      find_groups
-      return
-    fi
-    groups+=("$group")
-  done
+  for group in $names; do [[ " ${unaskable[*]} " == *" $group "* ]] || groups+=("$group"); done
 }
 
 # Waits until the units of STOP can stop without costing a group its majority. After $deadline, it leaves them running instead.
@@ -118,7 +110,7 @@ wait_for_turn() {
       unaskable+=("$group")
       find_groups
     elif ((SECONDS >= deadline)); then
-      spare_group "$group" "$missing; run the backup again when the voters are ready"
+      spare_group "$group" "$missing"
       find_groups
     elif [[ $told != "$group $missing" ]]; then
       told="$group $missing"

@@ -135,12 +135,12 @@ enum IntentRules {
     ignoreWhen: "Its data is in SQLite, or in files that it writes once, such as uploads.")
   static let backupAgainstMajority: Rule = .init(
     "PR152", "backup-against-majority", .warning,
-    finds: "A backup that stops a voter, and cannot ensure both the group's majority and a complete snapshot.",
+    finds: "A backup that stops a voter, and may cost the group its majority or the snapshot its data.",
     why: """
       Before the built-in script stops a voter, it asks the other voters whether they are a majority. That needs \
-      three voters, and a TCP port at which they reach each other.
+      a TCP port at which they reach each other.
       """,
-    example: "environment: {STOP: kv.service}  # kv has one voter",
+    example: "environment: {STOP: kv.service}  # kv has only a UDP port",
     instead: "environment: {STOP: kv.service, INTERRUPT: kv}",
     ignoreWhen: "You accept an outage during the backup. Name the group in `INTERRUPT` to say so.")
 }
