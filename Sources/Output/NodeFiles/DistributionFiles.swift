@@ -100,17 +100,8 @@ extension SystemFiles {
   var stamps: [File] {
     node.services.flatMap { service in
       service.tasks.filter { $0.trigger == .beforeRollout }.map { task in
-        let programs: [String] = service.programs.flatMap { program in
-          ["\(program.path.value) \(program.payload?.digest.value.description ?? "")"]
-            + program.companions.map { "\($0.name) \($0.digest)" }
-        }
-        let directories: [String] = service.directories.map {
-          "\($0.path.value) \($0.content?.digest ?? .zero)"
-        }
-        let digest: SHA256Digest = SHA256.digest(
-          of: Array(([task.script] + programs + directories).joined(separator: "\0").utf8))
-        return File(
-          path: "/" + service.stamp(of: task), lines: [digest.description],
+        File(
+          path: "/" + service.stamp(of: task), lines: [service.inputDigest(of: task).description],
           origin: task.span.map(Origin.profile) ?? service.name.origin,
           meaning: ChangeMeaning(
             .restart,
