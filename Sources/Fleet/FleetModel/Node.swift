@@ -372,11 +372,26 @@ public struct Membership: Sendable {
     public var node: Name
     /// Its host name, without the domain.
     public var hostName: String
+    /// The ports of the group's service on that voter to which this node can connect.
+    public var endpoints: [Endpoint]
 
     /// Makes a peer.
-    public init(node: Name, hostName: String) {
+    public init(node: Name, hostName: String, endpoints: [Endpoint]) {
       self.node = node
       self.hostName = hostName
+      self.endpoints = endpoints
+    }
+  }
+
+  /// A port of a voter, and the way to reach it.
+  public struct Endpoint: Sendable {
+    public let port: Port
+    /// The address to which the port is bound, or `nil` if the voter's name leads to the port.
+    public let address: IPAddress?
+
+    public init(port: Port, address: IPAddress? = nil) {
+      self.port = port
+      self.address = address
     }
   }
 

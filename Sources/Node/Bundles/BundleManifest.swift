@@ -283,6 +283,8 @@ public struct BundleManifest: Sendable {
     public var transport: String
     /// The number.
     public var port: Int
+    /// The group in which the node votes, or `nil` if the port's number tells it. See `BundleManifest.peers(of:)`.
+    public var group: String?
 
     /// Makes a peer.
     public init(node: String, host: String, transport: String, port: Int) {

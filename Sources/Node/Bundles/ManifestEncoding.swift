@@ -27,7 +27,9 @@ extension BundleManifest {
 
   /// The earliest format that can hold it.
   public var format: String {
-    if nixOSRequirements != nil { return BundleFormat.nixOSIdentifier }
+    if nixOSRequirements != nil || peers.contains(where: { $0.group != nil }) {
+      return BundleFormat.nixOSIdentifier
+    }
     let followsRedirects = units.contains { unit in
       [unit.live, unit.ready, unit.leader].contains { $0?.followsRedirects == true }
     }
@@ -318,7 +320,7 @@ extension BundleManifest.Peer {
   var json: JSONValue {
     .object([
       "name": .string(node), "host": .string(host), "proto": .string(transport),
-      "port": .integer(port),
+      "port": .integer(port), "group": group.map { .string($0) },
     ])
   }
 }

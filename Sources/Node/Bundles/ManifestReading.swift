@@ -66,9 +66,11 @@ extension BundleManifest {
       return port
     }
     peers = try requires.list("peers") { row throws(BundleError) in
-      Peer(
+      var peer = Peer(
         node: try row.text("name"), host: try row.text("host"), transport: try row.text("proto"),
         port: try row.count("port"))
+      peer.group = row.optional("group")
+      return peer
     }
     quorums = try requires.list("quorum") { row throws(BundleError) in
       Quorum(

@@ -47,13 +47,15 @@ struct BundleRequirements {
         }
       }
     }
-    manifest.peers = node.memberships.flatMap(peers)
     manifest.quorums = node.memberships.map { membership in
       BundleManifest.Quorum(
         group: membership.group.name.value.description, unit: unit(of: membership.group),
         size: membership.group.voters.count, need: membership.group.majority,
         votes: membership.votes)
     }
+    let countedGroups = manifest.countedQuorums.map(\.group)
+    manifest.peers = node.memberships.flatMap { peers(of: $0, countedGroups: countedGroups) }
+    manifest.omitRedundantPeerGroups()
     return manifest
   }
 
@@ -190,17 +192,19 @@ struct BundleRequirements {
     }
   }
 
-  /// The other voters, at the ports that the group's service opens to its peers.
-  private func peers(of membership: Membership) -> [BundleManifest.Peer] {
-    let service = node.services.first { $0.name.value == membership.group.service.value }
-    let ports = (service?.ports ?? []).filter { port in
-      port.scopes.contains { $0.value == .peers }
-    }
-    return membership.initialPeers.filter { $0.node != node.name.value }.flatMap { peer in
-      ports.map { port in
-        BundleManifest.Peer(
-          node: peer.node.description, host: peer.hostName + domain,
+  /// Returns the other voters at the ports for their peers, and also at their other TCP ports if they are to be counted.
+  private func peers(of membership: Membership, countedGroups: [String]) -> [BundleManifest.Peer] {
+    let group = membership.group.name.value.description
+    return membership.initialPeers.filter { $0.node != node.name.value }.flatMap { voter in
+      voter.endpoints.compactMap { endpoint in
+        let port = endpoint.port
+        let isForPeers = port.scopes.contains { $0.value == .peers }
+        guard isForPeers || port.transport == .tcp && countedGroups.contains(group) else { return nil }
+        var peer = BundleManifest.Peer(
+          node: voter.node.description, host: endpoint.address?.description ?? voter.hostName + domain,
           transport: port.transport.rawValue, port: Int(port.number.value.value))
+        peer.group = group
+        return peer
       }
     }
   }
@@ -211,6 +215,19 @@ struct BundleRequirements {
   private func unit(of group: QuorumGroup) -> String {
     let service = node.services.first { $0.name.value == group.service.value }
     return service?.unit ?? "\(group.service.value).service"
+  }
+}
+
+extension BundleManifest {
+  /// Removes the group names of the peers if their ports tell the same, so that earlier installers can read the bundle.
+  fileprivate mutating func omitRedundantPeerGroups() {
+    var unnamed = self
+    for index in peers.indices { unnamed.peers[index].group = nil }
+    let endpoint = { (peer: Peer) in "\(peer.host) \(peer.port)" }
+    let isUnambiguous = countedQuorums.allSatisfy { quorum in
+      unnamed.peers(of: quorum).map(endpoint) == peers(of: quorum).map(endpoint)
+    }
+    if isUnambiguous { self = unnamed }
   }
 }
 

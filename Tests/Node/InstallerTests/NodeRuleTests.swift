@@ -88,7 +88,8 @@ import Repository
     try Demo.with { demo in
       var drafts = [Demo.draft(1), Demo.draft(2)]
       for index in drafts.indices {
-        drafts[index].manifest.peers = [Self.peer("homer")]
+        drafts[index].manifest.peers =
+          [Self.peer("homer")] + (size == 3 ? [Self.peer("10.0.0.3", port: 2)] : [])
         drafts[index].manifest.ports = [Self.port(address: nil)]
         drafts[index].manifest.quorums = [
           BundleManifest.Quorum(group: "demo", unit: "demo.service", size: size, need: 2, votes: true)
@@ -99,7 +100,7 @@ import Repository
       try #require(demo.run("install", first, "--secrets", demo.secrets, "--no-start").status == 0)
       let calls = LabCalls()
       calls.running = demo.root
-      calls.closedPorts = isRunning ? [] : [8080]
+      calls.closedPorts = isRunning ? [2] : [2, 8080]
       let second = try demo.write(drafts[1].bytes(demo.signer), "second")
       let checked = demo.run("check", second, calls: calls, root: "/")
       #expect(checked.status == status, "\(checked.errors)")
@@ -122,8 +123,10 @@ import Repository
   private static func mount(_ format: String) -> BundleManifest.Mount {
     BundleManifest.Mount(path: "/srv", format: format, bytes: 0)
   }
-  private static func peer(_ host: String) -> BundleManifest.Peer {
-    BundleManifest.Peer(node: host, host: host, transport: "tcp", port: 1)
+  private static func peer(_ host: String, port: Int = 1) -> BundleManifest.Peer {
+    var peer = BundleManifest.Peer(node: host, host: host, transport: "tcp", port: port)
+    peer.group = "demo"
+    return peer
   }
 
   /// Somebody has a socket on the port, in this state (include/net/tcp_states.h).
@@ -136,7 +139,7 @@ import Repository
 
   private static func vote(_ calls: LabCalls, _ hasPeers: Bool, _ draft: inout BundleDraft) throws {
     calls.hasPeers = hasPeers
-    draft.manifest.peers = [peer("homer")]
+    draft.manifest.peers = [peer("homer"), peer("10.0.0.3")]
     draft.manifest.quorums = [
       BundleManifest.Quorum(group: "demo", unit: "demo.service", size: 3, need: 2, votes: true)
     ]

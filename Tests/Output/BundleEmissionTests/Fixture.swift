@@ -37,6 +37,7 @@ struct Fixture {
       machine: Machine(memory: said(ByteCount(bytes: 1 << 30)), processors: said(1)))
     node.services = [try service()]
     let voters = try ["magnus", "homer", "datardos"].map { said(try #require(Name($0))) }
+    let endpoints = node.services[0].ports.map { Membership.Endpoint(port: $0) }
     node.memberships = [
       Membership(
         group: QuorumGroup(
@@ -44,7 +45,7 @@ struct Fixture {
           voters: voters, leader: voters[0]),
         votes: true,
         initialPeers: voters.map {
-          Membership.Peer(node: $0.value, hostName: $0.value.description)
+          Membership.Peer(node: $0.value, hostName: $0.value.description, endpoints: endpoints)
         })
     ]
     node.deliveries = [

@@ -364,14 +364,25 @@ public struct NodeResolution {
     return LinkSizes.completed(written)
   }
 
+  /// An evaluation without a service, which tells how this node reaches others.
+  private var networkEvaluation: Evaluation {
+    var evaluation = Evaluation(
+      context: context, entry: entry, role: "", service: Service.nobody(entry.name), parameters: [:])
+    evaluation.peerNetworks = peerNetworks
+    return evaluation
+  }
+
   private func memberships() -> [Membership] {
-    context.fleet.groups.values.sorted { $0.name.value < $1.name.value }.compactMap { group in
+    let evaluation = networkEvaluation
+    return context.fleet.groups.values.sorted { $0.name.value < $1.name.value }.compactMap { group in
       let votes = group.voters.contains { $0.value == entry.name.value }
       guard votes || entry.services.contains(group.service.value) else { return nil }
       let names = entry.initialPeers[group.name.value] ?? group.voters
       let peers = names.compactMap { name in
         context.entry(name.value).map {
-          Membership.Peer(node: name.value, hostName: $0.host.value)
+          Membership.Peer(
+            node: name.value, hostName: $0.host.value,
+            endpoints: evaluation.reachableEndpoints(of: group.service.value, on: $0))
         }
       }
       return Membership(group: group, votes: votes, initialPeers: peers)
@@ -385,8 +396,7 @@ public struct NodeResolution {
       names.formUnion(membership.initialPeers.map(\.node) + [membership.group.leader.value])
       names.formUnion(joined(membership))
     }
-    let evaluation = Evaluation(
-      context: context, entry: entry, role: "", service: Service.nobody(entry.name), parameters: [:])
+    let evaluation = networkEvaluation
     return names.sorted().compactMap { name in
       guard let peer = context.entry(name),
         let common = evaluation.commonNetwork(with: peer, wanted: peerNetworks[name]?.value),

@@ -4,13 +4,14 @@ internal import InstallerCalls
 
 /// Checks the ports, addresses, clock and peers of the running system.
 final class LiveChecks: NodeCheck {
-  private static let connectTimeoutMilliseconds: Int = 1000
-
   func run() throws(InstallerError) {
-    try checkPorts()
+    let sockets = try ListeningSockets.find(in: tree) { transport, number in
+      manifest.ports.contains { $0.number == number && $0.transport == transport }
+    }
+    checkPorts(against: sockets)
     try checkAddresses()
     checkClock()
-    checkPeers()
+    PeerChecks(inspection: inspection).run(localSockets: sockets)
   }
 
   /// Checks that the clock is synchronised and not before the release date, because certificates depend on it.
@@ -31,10 +32,7 @@ final class LiveChecks: NodeCheck {
   // MARK: Ports and addresses
 
   /// Checks that each port of the release is free, or held by a unit that the release runs or stops.
-  private func checkPorts() throws(InstallerError) {
-    let sockets = try ListeningSockets.find(in: tree) { transport, number in
-      manifest.ports.contains { $0.number == number && $0.transport == transport }
-    }
+  private func checkPorts(against sockets: [ListeningSockets.Socket]) {
     guard !sockets.isEmpty else { return }
     let stoppingUnits = findStoppingPackageUnits()
     var reportedPorts: Set<String> = []
@@ -117,77 +115,5 @@ final class LiveChecks: NodeCheck {
         .address, "no interface has address \(address), which port \(port.number) binds to",
         subject: port.unit, help: "bring up the network first, or assign the address to this node")
     }
-  }
-
-  // MARK: Peers
-
-  /// Checks that the names of the peers resolve, and that enough peers answer for each quorum.
-  ///
-  /// While a cluster forms, no peer is up yet, so only the names are checked. They are looked up in the node's and the
-  /// bundle's /etc/hosts, and then with getent(1), because a static program cannot load the modules of nsswitch.conf(5).
-  private func checkPeers() {
-    let resolver = NameResolver(tree: tree, additionalHosts: inspection.texts["etc/hosts"] ?? [])
-    let hasUnreadHostsFile = bundle == nil && manifest.files.contains { $0.path == "etc/hosts" }
-    var addressesByHost: [String: String] = [:]
-    var reachableNodes: Set<String> = []
-    for peer in manifest.peers {
-      guard let address = addressesByHost[peer.host] ?? resolver.resolve(peer.host).first else {
-        // If only the manifest is known, the bundle's hosts file may still define the name.
-        if hasUnreadHostsFile { continue }
-        addFinding(.peerName, "cannot resolve \(peer.host)", subject: peer.node, help: "add it to /etc/hosts")
-        continue
-      }
-      addressesByHost[peer.host] = address
-      guard peer.transport == "tcp", !manifest.formsQuorum, !reachableNodes.contains(peer.node) else {
-        continue
-      }
-      if canConnect(to: address, port: peer.port) { reachableNodes.insert(peer.node) }
-    }
-    if !manifest.formsQuorum { checkQuorums(reachablePeerCount: reachableNodes.count) }
-  }
-
-  /// Checks that each cluster in which this node votes has a majority, and keeps it while this node restarts.
-  private func checkQuorums(reachablePeerCount: Int) {
-    for quorum in manifest.quorums where quorum.votes && quorum.need > 1 {
-      if reachablePeerCount + 1 < quorum.need {
-        addFinding(
-          .quorum,
-          """
-          only \(reachablePeerCount) of \(quorum.size - 1) peers answer; group \(quorum.group) has no majority, \
-          even with this node
-          """,
-          subject: quorum.unit, help: "start the other nodes first")
-      } else if reachablePeerCount < quorum.need, quorum.need < quorum.size, wouldInterrupt(quorum.unit) {
-        addFinding(
-          .quorum,
-          """
-          only \(reachablePeerCount) of \(quorum.size - 1) peers answer; group \(quorum.group) loses its majority \
-          while this node restarts
-          """,
-          subject: quorum.unit, help: "start the other nodes first")
-      }
-    }
-  }
-
-  /// Returns whether installing the bundle would restart a unit that currently accepts TCP connections.
-  private func wouldInterrupt(_ unitName: String) -> Bool {
-    guard let active, !inspection.isAlreadyActive else { return false }
-    let change = active.change(
-      to: manifest, newSecrets: inspection.newSecrets, editedPaths: [], texts: { inspection.texts[$0] },
-      in: tree)
-    let restartedUnits = change.restarts
-    let isRestarted = manifest.units.contains { unit in
-      UnitText.runs(unit, as: unitName) && unit.startedNames.contains { restartedUnits.contains($0) }
-    }
-    guard isRestarted else { return false }
-    return active.manifest.ports.contains { port in
-      port.unit == unitName && port.transport == "tcp"
-        && canConnect(to: port.address ?? "127.0.0.1", port: port.number)
-    }
-  }
-
-  /// Returns whether a TCP connection succeeds before the timeout.
-  private func canConnect(to address: String, port: Int) -> Bool {
-    tree.calls.connect(address, port: port, milliseconds: Self.connectTimeoutMilliseconds) == 0
   }
 }

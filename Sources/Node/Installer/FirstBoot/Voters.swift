@@ -95,7 +95,7 @@ struct Voters {
   ) -> FirstBootPlan.Group? {
     let ports = release.manifest.ports.filter { $0.unit == quorum.unit && $0.transport == "tcp" }
     var endpointsByNode: [String: [String]] = [:]
-    for peer in release.manifest.peers where ports.contains(where: { $0.number == peer.port }) {
+    for peer in release.manifest.peers(of: quorum) {
       endpointsByNode[peer.node, default: []].append(endpoint(host: peer.host, port: peer.port))
     }
     if quorum.votes {

@@ -29,10 +29,13 @@ final class NodeUpdate: Sendable {
     let hasGrowingGroup = step.node.groups.contains { group in
       (plan.ordering.sizes[group.name.value] ?? .max) < group.voters.count
     }
+    // The installer would also refuse for a group that the step leaves alone. `QuorumGate` has counted the others.
+    let hasUntouchedGroup = step.restartingGroups.count < step.node.groups.count
     let unitOrder = plan.moves.unitOrder(on: step.node.name)
     let request = UpdateRequest(
       step: step, secretsArchive: secretDelivery.archive,
-      allowsMajorityLoss: wave.kind == .repair || !wave.interrupts.isEmpty || hasGrowingGroup,
+      allowsMajorityLoss: wave.kind == .repair || !wave.interrupts.isEmpty || hasGrowingGroup
+        || hasUntouchedGroup,
       context: context,
       firstStageUnits: switchTasks.first?.awaitedUnits ?? [], unitsToStartFirst: unitOrder.starting,
       unitsToReloadFirst: unitOrder.reloading)
