@@ -21,6 +21,8 @@ public struct LogLine: Hashable, Sendable {
   }
 
   public var isError: Bool { level == "ERROR" }
+  /// Whether the line reports a violated rule that the operator has skipped.
+  public var isSkippedRule: Bool { rule != nil && !isError }
 
   /// - Parameter more: What only this kind of line has.
   public func json(time: String, service: String, operation: String, more: [JSONValue.Member]) -> JSONValue {

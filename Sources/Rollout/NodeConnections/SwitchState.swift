@@ -14,7 +14,7 @@ public struct SwitchState: Hashable, Sendable {
   public let reason: WaitReason?
   /// When it gave up, in microseconds since 1970 by the node's clock.
   public let failedAt: Int?
-  /// Its last lines, for people.
+  /// Its last lines, for people. Those about skipped rules are left out, as they cannot have caused a failure.
   public let lines: [String]
 
   /// Reads what watch-switch.sh prints.
@@ -29,7 +29,9 @@ public struct SwitchState: Hashable, Sendable {
     }
     reason = entries.compactMap { $0.line.flatMap(WaitReason.init) }.last
     failedAt = entries.first { $0.line?.isError == true }?.time
-    lines = entries.map { $0.line?.message ?? String(decoding: $0.bytes, as: UTF8.self) }
+    lines = entries.filter { $0.line?.isSkippedRule != true }.map {
+      $0.line?.message ?? String(decoding: $0.bytes, as: UTF8.self)
+    }
     let words = String(decoding: rows.last ?? [], as: UTF8.self).split(separator: " ")
     let hasEnded = words.first == "exited" || words.first == "failed"
     isStopping = words.contains("stopping")

@@ -38,6 +38,15 @@ struct SwitchStateTests {
     #expect(state([], end: "exited 34").outcome?.isSwitched == true && !state([], end: "dead 0").isRunning)
   }
 
+  @Test func `a skipped rule is not quoted as a cause`() {
+    var skipped = LogLine(level: "WARN", message: "the clock is not synchronised")
+    (skipped.code, skipped.rule) = (.clock, .clockSource)
+    var refused = LogLine(level: "ERROR", message: "only 0 of 2 peers answer")
+    (refused.code, refused.rule) = (.peers, .quorum)
+    let found = state([skipped, refused], end: "failed 28")
+    #expect(found.lines == [refused.message] && found.outcome?.message == "ND038: " + refused.message)
+  }
+
   @Test func `the subject of a refusal is not taken for a unit`() {
     var line = LogLine(level: "ERROR", message: "content differs", subject: "/etc/a")
     (line.code, line.rule, line.help) = (.layout, .edit, "restore it")
