@@ -108,11 +108,16 @@ import Testing
     }
   }
 
-  @Test func `a backup from an earlier run never replaces a file`() throws {
+  @Test(arguments: ["file", "link", "directory"])
+  func `a backup from an earlier run never replaces a file`(kind: String) throws {
     try Demo.with { demo in
       let before = try run(demo)
       let staleBackup = demo.root + "/etc/demo/.1.conf.former~"
-      try HostFile.write(Array("stale\n".utf8), to: staleBackup, mode: 0o600)
+      switch kind {
+      case "file": try HostFile.write(Array("stale\n".utf8), to: staleBackup, mode: 0o600)
+      case "link": try HostFile.link(staleBackup, to: "/nowhere")
+      default: try HostFile.makeDirectories(staleBackup + "/data", mode: 0o700)
+      }
       let calls = LabCalls()
       // The run is killed while it writes the release, which is after its log and before its renames.
       calls.before = { [unowned calls] _, call in
@@ -121,6 +126,10 @@ import Testing
       demo.run(try install(2, demo), calls: calls)
       try #require(calls.isDead)
       #expect(demo.run("recover").status == ExitCode.recoveredOld.rawValue)
+      if kind == "directory" {
+        #expect(try HostFile.status(staleBackup + ".before-imagegen/data") != nil)
+        try HostFile.removeTree(staleBackup + ".before-imagegen")
+      }
       #expect(try files(demo.root) == before)
     }
   }

@@ -48,7 +48,8 @@ struct ReleaseTransaction {
     // Every transaction ends without these, so any that exist are stray.
     try removeTemporaryPointers()
     try planRenames(settingAside: foreignFiles, hiding: hiddenNames)
-    try removeStaleBackups(named: hiddenNames.values.sorted())
+    let obsoleteLinks = Set((old?.links ?? [:]).keys).subtracting(new.links.keys)
+    try removeStaleBackups(named: (hiddenNames.values + obsoleteLinks.map(ObsoleteFiles.parkedPath)).sorted())
     var setAsideFiles = try SetAsideFiles(tree)
     try setAsideFiles.recordRenames(renames, from: old, to: new)
     let walk = FolderWalk(tree)
@@ -57,11 +58,10 @@ struct ReleaseTransaction {
     try writeLog(oldID: old?.id, newID: new.id, previousID: previousID, stagesRelease: stagesRelease)
     try removeStagedPointer()
     try createTemporaryPointers(oldID: old?.id, newID: new.id, previousID: previousID)
-    if let floor = try findNewSequenceFloor(for: new.manifest.sequence) {
-      // Writing a release syncs the whole file system, including this file.
-      let writesRelease = stagesRelease && !isAlreadyStaged
-      try writeTemporarySequenceFloor(floor, isDurable: !writesRelease)
-    }
+    try repairSequenceFloor()
+    // Writing a release syncs the whole file system, including the prepared floor.
+    let writesRelease = stagesRelease && !isAlreadyStaged
+    try prepareSequenceFloor(for: new.manifest.sequence, isDurable: !writesRelease)
   }
 
   /// Returns `PATH.before-imagegen`, with a number if that exists, so that no earlier backup is overwritten.
@@ -88,10 +88,17 @@ struct ReleaseTransaction {
     }
   }
 
-  /// Removes the files that an earlier run left under these names, which a recovery would take for this run's backups.
+  /// Removes whatever an earlier run left under these names, which a recovery would take for this run's backups.
+  ///
+  /// A directory may contain somebody's data, so it is renamed instead.
   private func removeStaleBackups(named backupPaths: [String]) throws(InstallerError) {
-    for path in backupPaths where try tree.find(path)?.kind == .file {
-      try tree.remove(path)
+    for path in backupPaths {
+      guard let status = try tree.find(path) else { continue }
+      if status.kind == .directory {
+        try tree.rename(path, to: try Self.findSetAsidePath(for: path, in: tree))
+      } else {
+        try tree.remove(path)
+      }
       try tree.sync(NodePaths.parent(of: path))
     }
   }
