@@ -113,3 +113,22 @@ class Loader(unittest.TestCase):
         self.assertIn("libone.so", self.user.run(install, 21))
         self.user.run(f"install $PARTS/libone.so $NODE.added/var/lib/imagegen/releases/*/files/opt/added/lib; {install}")
         self.assertTrue(self.starts("added", "$NODE.added"))
+
+    def test_a_library_that_a_release_drops_is_not_taken_from_the_host_silently(self):
+        profile = self.profiles / "services/dropped.yaml"
+        self.addCleanup(profile.unlink)
+        install = "imagegen-install install out/shop/web1/bundle/*.tar --no-start --root $NODE.dropped"
+
+        def build_release(script):
+            self.user.run(f"{PRELUDE}NAME=dropped HOME=/opt/dropped PROFILE={profile}; rm -rf $PROFILE profiles/shop/payloads/dropped{SERVICE % script}")
+            self.build({"dropped"})
+
+        for search_path in ("$runpath$lib", "$runpath$HOME/lib"):
+            with self.subTest(search_path):
+                build_release(f"library lib/libone.so; program -lone {search_path}")
+                self.user.run("rm -rf $NODE.dropped; cp -a $NODE $NODE.dropped; install -D $PARTS/libone.so $NODE.dropped/usr/lib/libone.so")
+                self.assertNotIn("warning", self.user.run(install))
+                build_release(f"program -lone {search_path}")
+                self.assertRegex(self.user.run(install), r"warning\[ND009\]: opt/dropped/bin/app: .*the host's /usr/lib/libone.so")
+                build_release(f"touch later; program -lone {search_path}")
+                self.assertNotIn("ND009", self.user.run(install))

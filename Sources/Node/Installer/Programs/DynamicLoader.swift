@@ -12,6 +12,8 @@ struct DynamicLoader {
     /// The value of `$ORIGIN`. For a library, links in the path by which it was found are not resolved.
     fileprivate let origin: String
     fileprivate var names: [String]
+    /// Whether this is the host's copy of a library that the active release ships itself.
+    fileprivate(set) var replacesShippedLibrary: Bool = false
 
     /// The entries of its RUNPATH or RPATH, as they are written.
     var searchPath: [String] {
@@ -105,9 +107,13 @@ struct DynamicLoader {
 
   /// Finds the first suitable file for a library and adds it to `objects`, or records a failure and returns `nil`.
   private mutating func search(for name: String, requester: Object) throws(InstallerError) -> Object? {
+    var wasShipped = false
     for path in candidatePaths(for: name, requester: requester) {
       let location = try reader.files.locate(path)
-      guard location.entry != nil else { continue }
+      guard location.entry != nil else {
+        wasShipped = wasShipped || reader.files.isProvidedByActiveRelease(path)
+        continue
+      }
       var file: ELFFile?
       switch try reader.format(of: location) {
       case .elf(let headers) where headers.machine == system.machine: file = headers
@@ -122,6 +128,7 @@ struct DynamicLoader {
       let library = loaded ?? Object(file, at: location, foundAt: path, requester: requester)
       if loaded == nil { objects.append(library) }
       library.names.append(name)
+      if wasShipped, case .hostFile = location.entry { library.replacesShippedLibrary = true }
       return library
     }
     failures.append(Failure(library: name, requester: requester, cause: .missing))

@@ -22,12 +22,21 @@ struct LibraryCheck {
   /// Whether another program starts this one, and may give it a search path.
   let hasLauncher: Bool
 
-  /// Returns a finding for each unsafe library path, and for each library that would fail to load.
+  /// Returns a finding for each unsafe library path, and for each library that would fail to load or was dropped.
   func findings() throws(InstallerError) -> [Finding] {
     var findings: [Finding] = []
     for object in loader.objects { findings += try unsafePathFindings(for: object) }
     for failure in loader.failures { findings.append(try finding(for: failure)) }
-    return findings
+    return findings + loader.objects.filter { $0.replacesShippedLibrary }.map { warning(forHostCopy: $0) }
+  }
+
+  /// Returns the warning that the host's copy of a library takes the place of one that the release no longer ships.
+  private func warning(forHostCopy library: DynamicLoader.Object) -> Finding {
+    let error = InstallerError(
+      rule: .library,
+      "it will load the host's /\(library.location.path), as the release no longer ships that library",
+      help: "ship the library again, unless the host's copy is meant")
+    return Finding(error: error, severity: .warning)
   }
 
   /// Returns a finding for each entry of an object's search path, and for a library's own file, that others can change.

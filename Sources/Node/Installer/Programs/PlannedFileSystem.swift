@@ -98,6 +98,18 @@ final class PlannedFileSystem {
     return isFound
   }
 
+  /// Returns whether an absolute path leads to a file of the active release today.
+  ///
+  /// A path in the new release's directory stands for the same one in the active release's.
+  func isProvidedByActiveRelease(_ path: String) -> Bool {
+    guard let active else { return false }
+    let activeDirectory = NodePaths.release(active.id) + "/files/"
+    let currentPath = profilePath(of: String(path.dropFirst())).map { activeDirectory + $0 } ?? path
+    // A path that cannot be followed provides nothing to a program either.
+    let target = ignoringIOErrors { () throws(InstallerError) in try tree.resolved(currentPath) } ?? nil
+    return target?.hasPrefix(activeDirectory) == true
+  }
+
   /// Records an entry that the release will create, together with its parent directories.
   private func add(_ entry: Entry, at path: String) {
     if plannedEntries[NodePaths.parent(of: path)] == nil {
