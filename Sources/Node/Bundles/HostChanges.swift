@@ -135,11 +135,4 @@ extension BundleManifest {
       !(other?.host.logins ?? []).contains { $0.user == login.user && $0.key == login.key }
     }
   }
-
-  /// The one-way tasks, as `SERVICE.TASK`, that have run for this release and not for another one.
-  public func oneWayTasks(since other: BundleManifest) -> [String] {
-    host.oneWayTasks.filter { path in
-      files.first { $0.path == path }?.digest != other.files.first { $0.path == path }?.digest
-    }.map { String(decoding: Array($0.utf8).split(separator: 47).last ?? [], as: UTF8.self) }
-  }
 }

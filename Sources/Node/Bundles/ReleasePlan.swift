@@ -45,6 +45,8 @@ public struct ReleasePlan: Hashable, Sendable {
   public var heldLines: [KeptLines.Held] = []
   /// Names of the `RestorableData` that the node does not have.
   public var lackingData: [String] = []
+  /// The one-way tasks that have run on the node, and that the release drops or predates.
+  public var bypassedTasks: [String] = []
 
   public init() {}
 
@@ -62,7 +64,7 @@ public struct ReleasePlan: Hashable, Sendable {
       "removedPackages": .strings(ifAny: removedPackages), "aptObstacle": aptObstacle.map { .string($0) },
       "granted": .strings(ifAny: granted), "revoked": .strings(ifAny: revoked),
       "containerHosts": .strings(ifAny: containerHosts),
-      "lackingData": .strings(ifAny: lackingData),
+      "lackingData": .strings(ifAny: lackingData), "bypassedTasks": .strings(ifAny: bypassedTasks),
       "heldLines": heldLines.isEmpty ? nil : .array(heldLines.map { $0.json }),
     ])
   }
@@ -84,6 +86,7 @@ public struct ReleasePlan: Hashable, Sendable {
     heldLines = (json["heldLines"]?.elements ?? []).map { KeptLines.Held($0) }
     containerHosts = json.texts("containerHosts")
     lackingData = json.texts("lackingData")
+    bypassedTasks = json.texts("bypassedTasks")
     bytes = json["bytes"]?.number ?? 0
     missing = json["missing"]?.elements == nil ? nil : json.texts("missing")
   }

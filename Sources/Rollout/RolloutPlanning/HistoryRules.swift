@@ -56,6 +56,14 @@ public enum HistoryRules {
     example: "truncate -s 10 out/.deploy/shop/last.json; imagegen deploy shop",
     instead: "compare the plan with imagegen history shop, and delete the file")
 
+  /// Old code that may return past a migration.
+  public static let bypassedTask: Rule = .init(
+    "RO189", "release-bypasses-one-way-task", .warning,
+    finds: "A release that drops a task with `one-way: true`, or that is from before such a task last ran.",
+    why: "Data is not rolled back, and an earlier program may not understand what the task has made of it.",
+    example: "git restore --source v1.3.0 app profiles/shop/services; imagegen deploy shop",
+    instead: "fix the program and deploy that, or make sure that the earlier one works with today's data")
+
   /// All of them, in order of code.
-  public static let all = [notKept, takenBack, sameSequence, unmanaged, revival, damagedRecord]
+  public static let all = [notKept, takenBack, sameSequence, unmanaged, revival, damagedRecord, bypassedTask]
 }

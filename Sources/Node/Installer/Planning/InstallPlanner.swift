@@ -25,6 +25,7 @@ struct InstallPlanner {
     addRestarts(forOverwritten: overwrittenPaths, to: &plan)
     plan.containerHosts = active?.containerHosts(among: plan.stops + plan.restarts, in: context.tree) ?? []
     plan.lackingData = try DataRequirements(incoming: incoming).findMissingData().map { $0.name }
+    plan.bypassedTasks = try OneWayTaskCheck(incoming: incoming, active: active).findBypassedTasks()
     plan.heldLines = try effects.findHeldLines(
       in: bundle.manifest.host.keptLines, overwriting: overwrittenEntries)
     try addPackageChanges(to: &plan)

@@ -13,8 +13,7 @@ extension [InstalledRelease] {
 
   /// Returns the irreversible tasks that have run for any later release, even if the active one has dropped them.
   func oneWayTasks(since release: InstalledRelease) -> [String] {
-    let later = filter { $0.manifest.sequence > release.manifest.sequence }
-    return Set(later.flatMap { $0.manifest.oneWayTasks(since: release.manifest) }).sorted()
+    TaskStamps(release.manifest).oneWayTasks(runLaterIn: map { TaskStamps($0.manifest) })
   }
 
   /// Returns the latest values, by path, of a release's secrets that were replaced since it ran.

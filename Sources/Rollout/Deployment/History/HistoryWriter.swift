@@ -1,3 +1,4 @@
+internal import Bundles
 internal import Diagnostics
 internal import FleetAccess
 internal import FleetModel
@@ -75,6 +76,8 @@ struct HistoryWriter: Sendable {
       change.readings = step.node.secretsByCredential.compactMapValues(\.historyKey)
       change.addresses = plan.moves.addressRecords[step.node.name] ?? [:]
       change.logins = Set(step.node.loginKeys.map(\.fingerprint)).sorted()
+      let stamps = step.newTaskStamps
+      if !stamps.digests.isEmpty { change.taskStamps = stamps }
     }
     change.owesTasks = hasFinalTasks && step.sendsSecrets
     return change

@@ -52,6 +52,7 @@ struct PlanChecker {
       NodeStateCheck.placeholderFindings(of: plan.nodes),
       checkLeaders(),
       DistributionCheck(plan: plan, isInLab: facts.fleet.secrets.isOfLab, suggestions: suggestions).report,
+      OneWayTaskCheck(plan: plan, fleetNodes: facts.fleet.nodes).report,
       checkData(),
     ]
   }

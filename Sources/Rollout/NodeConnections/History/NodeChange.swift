@@ -1,3 +1,4 @@
+public import Bundles
 public import Encodings
 
 /// What one run of `deploy` or `rollback` set out to do to a node, and how that ended.
@@ -63,6 +64,8 @@ public struct NodeChange: Hashable, Sendable {
   public var logins: [String]?
   /// The addresses that its release has of the node itself and of its peers, by node.
   public var addresses: [String: [String]] = [:]
+  /// The before-rollout tasks of its release, or `nil` if it has none or they were not recorded.
+  public var taskStamps: TaskStamps?
   /// Whether tasks are still to follow its rollout.
   public var owesTasks = false
   /// When the run began, in seconds since 1970 by the node's clock.
@@ -101,6 +104,10 @@ public struct NodeChange: Hashable, Sendable {
       "readings": readings.isEmpty
         ? nil : JSONValue.object(readings.map { JSONValue.Member($0.key, .string($0.value)) }).sorted,
       "logins": logins.map { .strings($0) }, "addresses": known,
+      "taskDigests": taskStamps.map { stamps in
+        JSONValue.object(stamps.digests.map { JSONValue.Member($0.key, .string($0.value)) }).sorted
+      },
+      "oneWayTasks": .strings(ifAny: taskStamps?.oneWayTasks ?? []),
     ])
   }
 
@@ -122,6 +129,13 @@ public struct NodeChange: Hashable, Sendable {
       addresses[node.key] = node.value.elements?.compactMap(\.text)
     }
     logins = json["logins"]?.elements?.compactMap(\.text)
+    if let members = json["taskDigests"]?.members {
+      var digests: [String: String] = [:]
+      for member in members { digests[member.key] = member.value.text }
+      taskStamps = TaskStamps(
+        sequence: to.sequence ?? 0, digests: digests,
+        oneWayTasks: json["oneWayTasks"]?.elements?.compactMap(\.text) ?? [])
+    }
     (owesTasks, self.time) = (json["tasks"] == .bool(true), time)
   }
 

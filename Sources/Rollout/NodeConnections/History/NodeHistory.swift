@@ -1,3 +1,5 @@
+public import Bundles
+
 /// What rollouts have done to a node.
 public struct NodeHistory: Hashable, Sendable {
   /// The oldest first.
@@ -115,6 +117,14 @@ public struct NodeHistory: Hashable, Sendable {
       for change in own { files.merge(change.secretFiles, uniquingKeysWith: +) }
     }
     return files
+  }
+
+  /// The before-rollout tasks of the active release, followed by those of all releases that were deployed.
+  ///
+  /// A release that came without a record has no tasks.
+  public var taskStamps: [TaskStamps] {
+    let noTasks = TaskStamps(sequence: active?.sequence ?? 0, digests: [:], oneWayTasks: [])
+    return [origin?.taskStamps ?? noTasks] + effective.compactMap(\.taskStamps)
   }
 
   /// Whether the tasks that follow the rollout of the active release have not run.
