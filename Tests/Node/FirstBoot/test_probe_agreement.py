@@ -82,6 +82,17 @@ class ProbeAgreement(NodeCase):
         self.assertEqual(result.stderr, "")
         return result.returncode, result.stdout
 
+    def test_the_script_shows_the_last_line_of_a_command_unless_it_may_have_a_secret(self):
+        for secrets, command, expected in [
+            ("imagegen_secrets=", "echo first; echo last >&2; echo; exit 3", (1, "sh ended with 3: last\n")),
+            ("imagegen_secrets=", "exit 3", (1, "sh ended with 3\n")),
+            ("imagegen_secrets=", "echo fine", (0, "")),
+            (":", "echo last; exit 3", (1, "sh ended with 3: [withheld: it may contain a secret]\n")),
+        ]:
+            script = f'. "$0"; {secrets}; probe_command sh -c "$1"'
+            result = subprocess.run(["bash", "--posix", "-c", script, SCRIPT, command], capture_output=True, text=True, check=False)
+            self.assertEqual((result.returncode, result.stdout + result.stderr), expected)
+
     def test_both_probes_judge_each_answer_alike(self):
         server = self.enterContext(http.server.HTTPServer(("127.0.0.1", 0), Site))
         threading.Thread(target=server.serve_forever).start()

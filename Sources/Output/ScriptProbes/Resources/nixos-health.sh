@@ -15,10 +15,21 @@ probe_dns() {
   [ $# = 3 ] || echo "$found" | grep -qxF "$4" || { echo "$3 is $(echo "$found" | paste -s -d ,), not $4"; return 1; }
 }
 
+# probe_command WORD…: the output goes to a file, as a process that the command leaves behind would hold a pipe open.
 probe_command() {
-  timeout --kill-after=1 30 "$@" >/dev/null 2>&1 </dev/null && return
-  set -- "$1" $?
-  case $2 in 124) echo "$1 did not end within 30 s" ;; 126 | 127) echo "cannot run $1" ;; *) echo "$1 ended with $2" ;; esac
+  file=$(mktemp -p /dev/shm) || return
+  timeout --kill-after=1 30 "$@" >"$file" 2>&1 </dev/null
+  set -- "$1" $? "$(tail -c 65536 "$file" | tr -d '\0')"
+  rm -f "$file"
+  case $2 in
+    0) return 0 ;;
+    126 | 127) echo "cannot run $1" && return 1 ;;
+    124) found="$1 did not end within 30 s" ;;
+    *) found="$1 ended with $2" ;;
+  esac
+  # The line is chosen and cut last, because a part of a secret is not recognised.
+  last_line=${3:+$(quote "$3" | grep -a '[^[:space:]]' | tail -n 1 | head -c 200 | LC_ALL=C tr -c '[:print:]\n' ' ')}
+  printf '%s\n' "$found${last_line:+: $last_line}"
   return 1
 }
 
