@@ -79,9 +79,10 @@ enum FuzzedReader: String, CaseIterable {
       }
       precondition(!(100..<200).contains(status) && body.count < bytes.count, "an answer has a header")
       _ = ByteMatcher.mismatch(
-        in: body, expectedFields: [(key: "status", value: "ok")], expectedText: nil, redactingWith: { $0 })
+        in: body, expectedFields: [(key: "status", value: "ok")], expectedText: nil,
+        quotingWith: { Console.printableExcerpt(of: $0[...]) })
       precondition(
-        WebClient.printableExcerpt(of: body)?.utf8.allSatisfy { (32...126).contains($0) } ?? true,
+        Console.printableExcerpt(of: body[...]).utf8.allSatisfy { (32...126).contains($0) },
         "words fit on a line")
     case .unitText: Self.unitText(bytes)
     case .zstd: Self.frame(bytes)

@@ -14,6 +14,7 @@ extension FirstBootPlan {
       "cluster_config": clusterConfig.map { .string($0) },
       "authorities": authorities.isEmpty ? nil : .strings(authorities),
       "certificates": certificates.isEmpty ? nil : .array(certificates.map { $0.json }),
+      "secrets": secretPaths.map { .strings($0) },
       "groups": groups.isEmpty ? nil : .array(groups.map { $0.json }),
       "state_directory": .string("/" + state), "cluster_health_timeout_ms": .integer(patience),
       "steps": .object(steps), "health": .object(health),

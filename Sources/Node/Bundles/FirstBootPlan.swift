@@ -181,6 +181,8 @@ public struct FirstBootPlan: Sendable {
   public var authorities: [String] = []
   /// What this node can show to servers that ask for a certificate.
   public var certificates: [Certificates] = []
+  /// The absolute paths of the node's secrets, which are redacted from the log. It is `nil` in plans before 0.6.0.
+  public var secretPaths: [String]?
   /// The groups that the node is in.
   public var groups: [Group] = []
   /// In the order of the file.

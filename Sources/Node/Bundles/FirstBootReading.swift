@@ -17,6 +17,7 @@ extension FirstBootPlan {
       patience: try row.number("cluster_health_timeout_ms", 0...Self.longest))
     clusterConfig = try row.optionalText("cluster_config")
     if row.value["authorities"] != nil { authorities = try row.texts("authorities") }
+    if row.value["secrets"] != nil { secretPaths = try row.texts("secrets") }
     for element in row.value["certificates"]?.elements ?? [] {
       let row = ConfigurationRow(element, "first-boot.json.certificates")
       certificates.append(

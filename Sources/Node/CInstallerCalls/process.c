@@ -180,7 +180,7 @@ bool node_join(int process) {
 }
 
 // In a copy of this process: becomes a program with these for its input and output, or writes an errno to `failure`.
-static _Noreturn void start(const char *const *words, int input, int output, int failure) {
+static _Noreturn void start(const char *const *words, int input, int output, bool merges_errors, int failure) {
   sigset_t none;
   memset(&none, 0, sizeof none);
   sigprocmask(SIG_SETMASK, &none, NULL);
@@ -192,7 +192,7 @@ static _Noreturn void start(const char *const *words, int input, int output, int
   output = fcntl(output, F_DUPFD_CLOEXEC, 3);
   input = fcntl(input, F_DUPFD_CLOEXEC, 3);
   int error;
-  if (dup2(input, 0) < 0 || dup2(output, 1) < 0) {
+  if (dup2(input, 0) < 0 || dup2(output, 1) < 0 || (merges_errors && dup2(output, 2) < 0)) {
     error = errno;
   } else {
     const char *folders = getenv("PATH");
@@ -220,11 +220,11 @@ static void close_end(int *end) {
 }
 
 // Not posix_spawn(3): that needs a third of the C library. Not vfork(2): no time limit holds while it waits.
-static int spawn(const char *const *words, struct program *program) {
+static int spawn(const char *const *words, bool merges_errors, struct program *program) {
   int in[2] = {-1, -1}, out[2] = {-1, -1}, failure[2] = {-1, -1};
   bool has_pipes = pipe2(in, O_CLOEXEC) == 0 && pipe2(out, O_CLOEXEC) == 0 && pipe2(failure, O_CLOEXEC | O_NONBLOCK) == 0;
   int made = has_pipes ? node_fork() : -errno;
-  if (made == 0) start(words, in[0], out[1], failure[1]);
+  if (made == 0) start(words, in[0], out[1], merges_errors, failure[1]);
   close_end(&in[0]), close_end(&out[1]), close_end(&failure[1]);
   *program = (struct program){.process = made, .to = in[1], .from = out[0], .failure = failure[0]};
   if (made < 0) return made;
@@ -253,10 +253,15 @@ static bool ends_by(struct program *program, int64_t deadline) {
 
 // Feeds a program its input and reads its output, whichever it is ready for, until the program or the time ends.
 static void talk(struct program *program, const char *input, size_t input_count, char *output, size_t size,
-                 size_t *written, int64_t deadline) {
+                 size_t *written, bool keeps_last, int64_t deadline) {
   for (size_t sent = 0;;) {
     if (sent == input_count) close_end(&program->to);
     if (program->to < 0 && program->from < 0) return;
+    if (keeps_last && *written == size) {
+      if (node_milliseconds() >= deadline) return;
+      *written = size / 2;
+      memmove(output, output + size - *written, *written);
+    }
     bool keeps = output && *written < size;
     // What it has left running may hold the pipe for ever: only what is in there still counts.
     bool is_over = has_ended(program);
@@ -279,13 +284,13 @@ static void talk(struct program *program, const char *input, size_t input_count,
 }
 
 int node_run(const char *const *words, const void *input, size_t input_count, char *output, size_t output_count,
-             size_t *written, int64_t milliseconds) {
+             size_t *written, bool keeps_last, int64_t milliseconds) {
   int64_t deadline = node_milliseconds() + milliseconds;
   *written = 0;
   struct program program;
-  int result = spawn(words, &program);
+  int result = spawn(words, keeps_last, &program);
   if (result == 0) {
-    talk(&program, input, input_count, output, output_count, written, deadline);
+    talk(&program, input, input_count, output, output_count, written, keeps_last, deadline);
     if (ends_by(&program, deadline)) {
       int error;
       result = read(program.failure, &error, sizeof error) == sizeof error ? -error : program.status;

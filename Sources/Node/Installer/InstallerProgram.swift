@@ -65,6 +65,7 @@ public enum InstallerProgram {
     if options.root != "/", isSystemRoot(root, calls: calls) { options.root = "/" }
     let context = InstallerContext(
       tree: NodeTree(calls: calls, root: root), options: options, console: console)
+    console.secrets = NodeSecrets(tree: context.tree)
     let status: Int32
     do throws(InstallerError) {
       status = try command.run(in: context)

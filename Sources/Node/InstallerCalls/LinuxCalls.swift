@@ -178,6 +178,16 @@ public final class LinuxCalls: InstallerCalls {
   public func join(_ process: Int32) -> Bool { node_join(process) }
 
   public func run(_ words: [String], input: [UInt8], outputLimit: Int, milliseconds: Int) -> NodeRun {
+    run(words, input: input, outputLimit: outputLimit, keepsLastOutput: false, milliseconds: milliseconds)
+  }
+
+  public func runKeepingLastOutput(_ words: [String], outputLimit: Int, milliseconds: Int) -> NodeRun {
+    run(words, input: [], outputLimit: outputLimit, keepsLastOutput: true, milliseconds: milliseconds)
+  }
+
+  private func run(
+    _ words: [String], input: [UInt8], outputLimit: Int, keepsLastOutput: Bool, milliseconds: Int
+  ) -> NodeRun {
     var output = [UInt8](repeating: 0, count: max(1, outputLimit))
     // The words one after the other, each with a zero behind it, and where each begins.
     var text: [UInt8] = []
@@ -199,7 +209,7 @@ public final class LinuxCalls: InstallerCalls {
             unsafe node_run(
               words.baseAddress, input.baseAddress, input.count,
               output.baseAddress?.assumingMemoryBound(to: CChar.self), outputLimit, &written,
-              Int64(milliseconds))
+              keepsLastOutput, Int64(milliseconds))
           }
         }
       }

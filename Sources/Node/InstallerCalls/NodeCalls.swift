@@ -108,6 +108,8 @@ public protocol InstallerCalls: AnyObject {
   func whenFull(_ makeRoom: (() -> Bool)?) -> Bool
   func list(_ descriptor: Int32) -> Result<[String], NodeErrno>
   func run(_ words: [String], input: [UInt8], outputLimit: Int, milliseconds: Int) -> NodeRun
+  /// Runs a program without input, and keeps the end of what it writes to standard output and standard error.
+  func runKeepingLastOutput(_ words: [String], outputLimit: Int, milliseconds: Int) -> NodeRun
   /// Has a copy of this process do work that changes nothing: the copy's number, for `join`.
   func fork(_ work: () -> Bool) -> Int32
   /// Waits for a copy, and says whether its work went well.
@@ -160,6 +162,10 @@ extension InstallerCalls {
   }
   /// For the same.
   public func startKernel() -> Int32 { -NodeErrno.notImplemented.number }
+  /// For nodes whose programs have only one short output.
+  public func runKeepingLastOutput(_ words: [String], outputLimit: Int, milliseconds: Int) -> NodeRun {
+    run(words, input: [], outputLimit: outputLimit, milliseconds: milliseconds)
+  }
   /// For runs that are given nothing.
   public func readInput(_ buffer: UnsafeMutableRawBufferPointer) -> Int { 0 }
   /// For nodes on which no server runs.

@@ -20,6 +20,7 @@ struct FirstBootText {
     plan.clusterConfig = node.clusterConfig?.path.value.description
     plan.authorities = authorities
     plan.certificates = certificates
+    plan.secretPaths = node.deliveries.filter(\.reference.isPrivate).map(\.path.value.description).sorted()
     plan.groups = groups
     plan.services = node.services.map { service in
       FirstBootPlan.Service(

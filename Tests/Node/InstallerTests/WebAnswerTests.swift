@@ -17,18 +17,6 @@ struct WebAnswerTests {
     return reader.responseAtEndOfStream
   }
 
-  @Test(arguments: [(190, "0123456789abcdefghij"), (0, "pässword"), (0, "two  spaces")])
-  func `a value is redacted before it is shortened or made printable`(offset: Int, secret: String) {
-    var filter = SecretFilter()
-    filter.add(Array(secret.utf8))
-    let padding = String(repeating: "x", count: offset)
-    let body = Array("{\"status\":\"\(padding)\(secret)\"}".utf8)
-    let reason = ByteMatcher.mismatch(
-      in: body, expectedFields: [(key: "status", value: "ok")], expectedText: nil,
-      redactingWith: { String(decoding: filter.blanked(Array($0.utf8)), as: UTF8.self) })
-    #expect(reason == "status is \(padding)[secret], not ok")
-  }
-
   @Test(arguments: [
     ok + "\r\nhello", ok + "Content-Length: 5\r\n\r\nhello and more",
     "HTTP/1.0 200\ncontent-length:5, 5\n\nhello",

@@ -74,8 +74,9 @@ long node_list(int descriptor, char *_Nullable buffer, size_t count);
 
 // Runs a program with this input and keeps its output up to the buffer's size. Its exit status, or 128 and the signal
 // that ended it; ETIMEDOUT when time was up, and it was killed with what it had started.
+// With `keeps_last`, the output includes standard error, and the older half of a full buffer makes room for more.
 int node_run(const char *_Nullable const *_Nullable words, const void *_Nullable input, size_t input_count,
-             char *_Nullable output, size_t output_count, size_t *written, int64_t milliseconds);
+             char *_Nullable output, size_t output_count, size_t *written, bool keeps_last, int64_t milliseconds);
 // A copy of this process, for work that changes nothing: 0 in the copy, the copy's number here. It ends when this one does.
 int node_fork(void);
 // Waits for a copy: whether it ended with 0.

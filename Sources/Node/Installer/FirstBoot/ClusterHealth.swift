@@ -62,16 +62,14 @@ struct ClusterHealth {
 
   /// Probes every service and contacts every voter once.
   private func takeSnapshot() -> Snapshot {
-    let prober = Prober(calls: run.calls, clients: run.makeClients(plan: plan, configuration: configuration))
-    // The report may go to a third party, so it quotes no value from a response, which could contain a secret.
-    func findFailure(of probe: BundleManifest.Probe) -> String? {
-      prober.failureReason(of: probe, redactingWith: { _ in nil })
-    }
+    // The report may go to a third party, so it quotes nothing that a service has printed.
+    let prober = Prober(
+      calls: run.calls, clients: run.makeClients(plan: plan, configuration: configuration), console: nil)
     var snapshot = Snapshot()
     for service in plan.services.sorted(by: { $0.name < $1.name }) {
-      let livenessFailure = service.live.flatMap { findFailure(of: $0) }
+      let livenessFailure = service.live.flatMap { prober.failureReason(of: $0) }
       // A service that is not live need not be probed for readiness.
-      let failureReason = livenessFailure ?? service.ready.flatMap { findFailure(of: $0) }
+      let failureReason = livenessFailure ?? service.ready.flatMap { prober.failureReason(of: $0) }
       snapshot.services.append(
         ServiceHealth(name: service.name, isLive: livenessFailure == nil, failureReason: failureReason))
     }

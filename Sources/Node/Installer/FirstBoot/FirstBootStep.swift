@@ -35,10 +35,10 @@ struct FirstBootStep {
   /// Polls a probe, logs the progress, and returns whether it passed in time. A `nil` probe passes at once.
   private func wait(for probe: BundleManifest.Probe?, timeoutMilliseconds: Int) -> Bool {
     guard let probe else { return true }
-    let prober = Prober(calls: run.calls, clients: clients)
+    // If the plan does not list the node's secrets, nothing that a service prints can be redacted.
+    let prober = Prober(calls: run.calls, clients: clients, console: plan.secretPaths == nil ? nil : console)
     let isHealthy = run.poll(timeoutMilliseconds: timeoutMilliseconds) {
-      // A step does not know the service's secrets, so it logs no value from a response.
-      prober.failureReason(of: probe, redactingWith: { _ in nil })
+      prober.failureReason(of: probe)
     } onNewReason: { reason in
       logWaiting(reason: reason, quorum: probe.quorum)
     }

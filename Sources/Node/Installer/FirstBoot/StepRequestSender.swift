@@ -39,9 +39,8 @@ struct StepRequestSender {
         if request.accepted.contains(status) { return .accepted(responseBody: body) }
         if request.already.contains(status) { return .alreadyDone(status: status) }
         reason = "HTTP \(status)"
-        if let excerpt = WebClient.printableExcerpt(of: body) {
-          logFields.append(.init("response", .string(excerpt)))
-        }
+        let excerpt = run.console.excerpt(of: body) ?? "[withheld: it may contain a secret]"
+        if !excerpt.isEmpty { logFields.append(.init("response", .string(excerpt))) }
       case .failure(let error):
         reason = error.summary
       }

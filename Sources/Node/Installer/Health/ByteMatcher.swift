@@ -7,10 +7,10 @@ enum ByteMatcher {
   /// The body must equal `expectedText`, if given, apart from surrounding whitespace. If there are `expectedFields`, it
   /// must be a JSON object that has them all.
   ///
-  /// `redact` returns an unexpected value without its secrets, or `nil` if the description must omit the value.
+  /// `quote` returns an excerpt of an unexpected value, or `nil` if the description must omit the value.
   static func mismatch(
     in body: [UInt8], expectedFields: [(key: String, value: String)], expectedText: String?,
-    redactingWith redact: (String) -> String?
+    quotingWith quote: ([UInt8]) -> String?
   ) -> String? {
     if let expectedText {
       let expectedBytes = trimmingWhitespace(from: Array(expectedText.utf8)[...])
@@ -27,10 +27,8 @@ enum ByteMatcher {
           return "\(field.key) is missing"
         }
         if actual != field.value {
-          // Redaction comes first, because an excerpt may cut or alter a secret beyond recognition.
-          guard let redacted = redact(actual) else { return "\(field.key) is not \(field.value)" }
-          let excerpt = WebClient.printableExcerpt(of: Array(redacted.utf8)) ?? "empty"
-          return "\(field.key) is \(excerpt), not \(field.value)"
+          guard let excerpt = quote(Array(actual.utf8)) else { return "\(field.key) is not \(field.value)" }
+          return "\(field.key) is \(excerpt.isEmpty ? "empty" : excerpt), not \(field.value)"
         }
       }
       return nil

@@ -6,17 +6,18 @@ struct Prober {
   private static let redirectLimit: Int = 5
   private static let socketTimeoutMilliseconds: Int = 2000
   private static let httpTimeoutSeconds: Int = 5
+  private static let commandOutputLimit: Int = 64 << 10
   private static let hostHeaderAdvice: String =
     "; if the app allows only certain names, give the probe one with `headers: {Host: NAME}`"
 
   let calls: any InstallerCalls
   /// The clients that an HTTPS probe tries in turn until it passes.
   let clients: [WebClient]
+  /// The console that redacts what a reason quotes from a response or a command, or `nil` to quote nothing.
+  let console: Console?
 
   /// Runs a probe once and returns the reason why it fails, or `nil` if it passes.
-  ///
-  /// `redact` returns a value from the response without its secrets, or `nil` if the reason must omit the value.
-  func failureReason(of probe: BundleManifest.Probe, redactingWith redact: (String) -> String?) -> String? {
+  func failureReason(of probe: BundleManifest.Probe) -> String? {
     let host = Self.connectionAddress(forBindAddress: probe.address)
     switch probe.kind {
     case .tcp(let port):
@@ -27,7 +28,7 @@ struct Prober {
     case .command(let arguments):
       return probeCommand(arguments)
     case .http(let url, let fields, let text):
-      return probeHTTP(probe, url: url, expectedFields: fields, expectedText: text, redactingWith: redact)
+      return probeHTTP(probe, url: url, expectedFields: fields, expectedText: text)
     }
   }
 
@@ -40,18 +41,26 @@ struct Prober {
     return records.contains { $0.host == expectedAddress } ? nil : "\(name) is not \(expectedAddress)"
   }
 
-  /// Runs a command. Returns a failure reason unless it exits with status 0 within 30 seconds.
+  /// Runs a command. Unless it exits with status 0 within 30 seconds, returns a reason with its last line of output.
   private func probeCommand(_ arguments: [String]) -> String? {
-    let status = calls.run(arguments, input: [], outputLimit: 0, milliseconds: 30_000).status
-    if status == -NodeErrno.timedOut.number { return "\(arguments[0]) did not end within 30 s" }
-    if status < 0 { return "cannot run \(arguments[0]): \(NodeErrno(-status).text)" }
-    return status == 0 ? nil : "\(arguments[0]) ended with \(status)"
+    let result = calls.runKeepingLastOutput(
+      arguments, outputLimit: Self.commandOutputLimit, milliseconds: 30_000)
+    guard result.status != 0 else { return nil }
+    let hasTimedOut = result.status == -NodeErrno.timedOut.number
+    if result.status < 0, !hasTimedOut {
+      return "cannot run \(arguments[0]): \(NodeErrno(-result.status).text)"
+    }
+    let reason = arguments[0] + (hasTimedOut ? " did not end within 30 s" : " ended with \(result.status)")
+    guard !result.output.isEmpty, let line = console?.lastLine(of: result.output), !line.isEmpty else {
+      return reason
+    }
+    return reason + ": " + line
   }
 
   /// Sends a GET request. Returns a failure reason unless the response has the expected status and body.
   private func probeHTTP(
     _ probe: BundleManifest.Probe, url: String, expectedFields: [(key: String, value: String)],
-    expectedText: String?, redactingWith redact: (String) -> String?
+    expectedText: String?
   ) -> String? {
     let expectedStatuses = probe.statuses.isEmpty ? [200] : probe.statuses
     var request = WebRequest(url: url, headers: probe.headers)
@@ -60,7 +69,8 @@ struct Prober {
         return "\(status)" + (status == 400 ? Self.hostHeaderAdvice : "")
       }
       let mismatch = ByteMatcher.mismatch(
-        in: body, expectedFields: expectedFields, expectedText: expectedText, redactingWith: redact)
+        in: body, expectedFields: expectedFields, expectedText: expectedText,
+        quotingWith: { console?.excerpt(of: $0) })
       return mismatch.map { "\(status), but \($0)" }
     }
     guard let reason else { return nil }

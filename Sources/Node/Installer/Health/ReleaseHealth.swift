@@ -55,7 +55,7 @@ struct ReleaseHealth {
   /// - Returns: The exit status of `health`: 0 if they are ready, 1 if not, and 3 without a readable release.
   func waitUntilReady(options: HealthOptions) -> Int32 {
     guard let release = loadActiveRelease() else { return FirstBootCommand.health.misconfigurationStatus }
-    let probes = ReleaseProbes(tree: tree, manifest: release.manifest)
+    let probes = ReleaseProbes(manifest: release.manifest, calls: tree.calls, console: console)
     var droppedPorts: DroppedPorts?
     if options.isNewRelease {
       do throws(InstallerError) {

@@ -5,13 +5,10 @@ internal import InstallerCalls
 final class ReleaseProbes {
   private let manifest: BundleManifest
   private let prober: Prober
-  private var redactor: SecretRedactor
 
-  init(tree: NodeTree, manifest: BundleManifest) {
+  init(manifest: BundleManifest, calls: any InstallerCalls, console: Console) {
     self.manifest = manifest
-    redactor = SecretRedactor(
-      tree: tree, secretPaths: manifest.secrets.filter { $0.isPrivate }.map { $0.path })
-    prober = Prober(calls: tree.calls, clients: Self.makeClients(for: manifest, calls: tree.calls))
+    prober = Prober(calls: calls, clients: Self.makeClients(for: manifest, calls: calls), console: console)
   }
 
   /// Runs a probe once and returns the reason why it fails, with secrets redacted, or `nil` if it passes.
@@ -21,9 +18,7 @@ final class ReleaseProbes {
       let declaredPort = manifest.ports.first { $0.number == port.number && $0.transport == port.transport }
       probe.address = declaredPort?.address ?? probe.address
     }
-    return prober.failureReason(of: probe) { value in
-      ignoringIOErrors { () throws(InstallerError) in try redactor.redact(value) }
-    }
+    return prober.failureReason(of: probe)
   }
 
   /// Runs the `probe` command with the certificates of the active release, and returns its exit status.
@@ -42,8 +37,9 @@ final class ReleaseProbes {
       console.log(.error, "cannot read the active release")
       return ExitCode.usage.rawValue
     }
+    let releaseProbes = ReleaseProbes(manifest: release.manifest, calls: tree.calls, console: console)
     for probe in probes {
-      if let reason = ReleaseProbes(tree: tree, manifest: release.manifest).failureReason(of: probe) {
+      if let reason = releaseProbes.failureReason(of: probe) {
         console.printResult(reason)
         return 1
       }

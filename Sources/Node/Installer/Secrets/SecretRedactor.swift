@@ -13,7 +13,7 @@ struct SecretRedactor {
   private static let bufferSize: Int = 64 << 10
 
   private let tree: NodeTree
-  private let secretPaths: [String]
+  private var secretPaths: [String]
   private var filter: SecretFilter = .init()
   /// The inode, size and path of each file that has been read.
   private var loadedFiles: Set<String> = []
@@ -23,11 +23,13 @@ struct SecretRedactor {
     self.secretPaths = secretPaths
   }
 
-  /// Loads any new secrets, and returns the text with all secrets redacted.
-  mutating func redact(_ text: String) throws(InstallerError) -> String {
-    try loadNewSecrets()
-    return String(decoding: filter.blanked(Array(text.utf8)), as: UTF8.self)
+  /// Adds to the paths at which `loadNewSecrets` looks.
+  mutating func addSecretPaths(_ paths: [String]) {
+    secretPaths += paths.filter { !secretPaths.contains($0) }
   }
+
+  /// Returns the bytes without the secrets that have been loaded.
+  func redact(_ bytes: [UInt8]) -> [UInt8] { filter.blanked(bytes) }
 
   /// Reads standard input until it ends, and passes it to `write` with all secrets redacted.
   ///
@@ -103,18 +105,30 @@ struct SecretRedactor {
     return .array(filter.blanked(bytes).map { .integer(Int($0)) })
   }
 
-  /// Reads the secret files that it has not read before, and adds their values to the filter.
-  private mutating func loadNewSecrets() throws(InstallerError) {
-    for candidate in try findCandidatePaths() {
-      guard let path = try tree.resolved(candidate), let status = try tree.status(path), status.kind == .file
-      else { continue }
-      let identity = "\(status.inode) \(status.size) \(path)"
-      guard !loadedFiles.contains(identity) else { continue }
-      guard let value = try tree.read(path, limit: SecretDirectory.fileSizeLimit) else { continue }
-      loadedFiles.insert(identity)
-      // Rollouts keep certificates too, and everybody may see those.
-      if !Self.isPublicCertificate(value) { filter.add(value) }
+  /// Reads the secret files that it has not read before. If some are unreadable, it reads the others and then throws.
+  mutating func loadNewSecrets() throws(InstallerError) {
+    var firstError: InstallerError?
+    for path in try findCandidatePaths() {
+      do throws(InstallerError) {
+        try loadSecret(at: path)
+      } catch {
+        firstError = firstError ?? error
+      }
     }
+    if let firstError { throw firstError }
+  }
+
+  /// Adds the value of a secret file to the filter, unless the file is missing or has been read before.
+  private mutating func loadSecret(at candidate: String) throws(InstallerError) {
+    guard let path = try tree.resolved(candidate), let status = try tree.status(path), status.kind == .file
+    else { return }
+    let identity = "\(status.inode) \(status.size) \(path)"
+    guard !loadedFiles.contains(identity),
+      let value = try tree.read(path, limit: SecretDirectory.fileSizeLimit)
+    else { return }
+    loadedFiles.insert(identity)
+    // Rollouts keep certificates too, and everybody may see those.
+    if !Self.isPublicCertificate(value) { filter.add(value) }
   }
 
   /// Returns every path that may have a secret: on the host, in each release, and in the history that rollouts keep.

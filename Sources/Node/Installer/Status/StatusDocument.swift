@@ -59,7 +59,7 @@ struct StatusDocument {
   private func probeServices(of release: InstalledRelease) -> [InstallerStatus.Service] {
     let health = ReleaseHealth(tree: tree, manager: context.serviceManager, console: context.console)
     let states = health.fetchUnitStates(of: release)
-    let probes = ReleaseProbes(tree: tree, manifest: release.manifest)
+    let probes = ReleaseProbes(manifest: release.manifest, calls: tree.calls, console: context.console)
     return health.checkServices(in: states, using: probes).map { service in
       var service = service
       if let probe = release.units.first(where: { $0.name == service.unit })?.definition.leader {

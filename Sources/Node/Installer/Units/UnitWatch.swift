@@ -34,7 +34,8 @@ struct UnitWatch {
     let changing = starting + reloading
     self.activation = activation
     self.release = release
-    probes = ReleaseProbes(tree: activation.context.tree, manifest: release.manifest)
+    probes = ReleaseProbes(
+      manifest: release.manifest, calls: activation.context.tree.calls, console: activation.context.console)
     requestedTimeoutSeconds = isRollback ? nil : activation.options.timeout
     requestedSteadySeconds = isRollback ? nil : activation.options.steadySeconds
     manager.prefetchStatus(of: changing.names)

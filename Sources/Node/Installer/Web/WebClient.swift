@@ -19,7 +19,6 @@ struct WebClient {
   static let bodySizeLimit: Int = 1 << 20
   /// The part of a request's timeout that connecting may take.
   static let connectTimeoutSeconds: Int = 5
-  private static let excerptLength: Int = 200
 
   let calls: any InstallerCalls
   /// The path of the CA certificate that servers are verified against, or `nil` for the system's authorities.
@@ -79,13 +78,5 @@ struct WebClient {
   /// Returns the clients that are worth trying for a URL: all for HTTPS, and otherwise the first, as only TLS tells them apart.
   static func candidates(among clients: [WebClient], for url: String) -> [WebClient] {
     WebAddress(url)?.isSecure == true ? clients : Array(clients.prefix(1))
-  }
-
-  /// Returns the start of a response body as one line of printable ASCII for a log, or `nil` if that would be empty.
-  static func printableExcerpt(of body: [UInt8]) -> String? {
-    let printable = body.prefix(excerptLength).map { ASCII.isPrintable($0) ? $0 : ASCII.space }
-    let words = printable.split(separator: ASCII.space)
-    guard !words.isEmpty else { return nil }
-    return String(decoding: Array(words.joined(separator: [ASCII.space])), as: UTF8.self)
   }
 }
