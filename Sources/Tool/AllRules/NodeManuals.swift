@@ -89,7 +89,10 @@ extension NodeRule {
     case .library:
       NodeManual(
         "ND009", "missing-library",
-        finds: "A library that a program or its libraries need, and that the dynamic loader would not find.",
+        finds: """
+          A library that a program or its libraries need, and that the dynamic loader would not find. It is a warning if \
+          the release no longer ships a library, and the host has another copy.
+          """,
         why: "The dynamic loader ends the program before it starts.",
         example: "library libpq.so.5 is missing",
         instead: "add its package to `packages`, or ship it where $ORIGIN or LD_LIBRARY_PATH leads")
@@ -329,8 +332,8 @@ extension NodeRule {
       NodeManual(
         "ND038", "too-few-peers",
         finds: """
-          Too few peers that answer for a majority, now or while this node restarts, unless the cluster is \
-          only forming.
+          Too few voters of a group that answer for a majority, now or while this node restarts, unless the cluster is \
+          only forming. Voters without a TCP port that this node can reach cause only a warning.
           """,
         why: "The group stops serving, or the new release cannot become ready.",
         example: "only 1 of 2 peers answer; group etcd loses its majority while this node restarts",
@@ -434,7 +437,10 @@ extension NodeRule {
     case .oneWay:
       NodeManual(
         "ND049", "rollback-past-one-way-task",
-        finds: "A rollback to a release from before a task with `one-way: true` has run.",
+        finds: """
+          A rollback to a release from before a task with `one-way: true` has run. Installing such a release, or one \
+          that drops the task, is a warning.
+          """,
         why:
           "Data is not rolled back, and the earlier program may not understand what the task has made of it.",
         example: "task app.migrate has run since release 0.1.0", instead: "fix the program, and deploy that",
