@@ -18,11 +18,6 @@ extension Node {
 }
 
 extension Port {
-  /// Returns whether other nodes of the fleet can connect to it.
-  public func isOpenToPeers(hasFirewall: Bool) -> Bool {
-    !isLoopback && !(hasFirewall && scopes.allSatisfy { $0.value == .local })
-  }
-
   /// Whether `from` admits everyone.
   public var isForClients: Bool { scopes.contains { $0.value == .clients } }
 }

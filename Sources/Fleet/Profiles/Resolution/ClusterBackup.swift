@@ -14,13 +14,13 @@ struct ClusterBackup {
   private static let longestWaitInSeconds: Int = 3600
 
   /// Returns `nil` for a node without imagegen's backup script.
-  init?(_ node: Node, entry: NodeEntry, in context: FleetContext) {
+  init?(_ node: Node, in evaluation: Evaluation) {
     guard let job = BackupJob(node) else { return nil }
     self.node = node
     self.job = job
-    self.context = context
+    context = evaluation.context
     groups = node.memberships.filter(\.votes).compactMap {
-      VoterGroup($0.group, seenFrom: node, entry: entry, in: context)
+      VoterGroup($0.group, seenFrom: node, in: evaluation)
     }
   }
 

@@ -152,7 +152,7 @@ public struct NodeResolution {
     node.disk?.state = promised
     node.memberships = memberships()
     report.merge(BackupCheck(node, in: context).report)
-    if let backup = ClusterBackup(node, entry: entry, in: context) {
+    if let backup = ClusterBackup(node, in: networkEvaluation) {
       report.merge(backup.report)
       backup.configure(&node)
     }

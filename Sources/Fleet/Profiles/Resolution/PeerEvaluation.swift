@@ -164,7 +164,8 @@ extension Evaluation {
   /// Other nodes reach neither a port on the loopback interface nor one that the firewall closes.
   mutating func isOpen(_ port: Port, of service: Name, to peer: NodeEntry, at node: YAMLNode) -> Bool {
     guard peer.name.value != entry.name.value else { return true }
-    guard !port.isOpenToPeers(hasFirewall: peer.hasFirewall) else { return true }
+    let isClosed = peer.hasFirewall && port.scopes.allSatisfy { $0.value == .local }
+    guard port.isLoopback || isClosed else { return true }
     _ = unreachable(
       port.isLoopback
         ? "port \(port.name.value) of \(service) only accepts connections from its own node"

@@ -28,16 +28,21 @@ struct VoterGroup {
   private let others: [Voter]
 
   /// Returns `nil` if the node does not have the group's service.
-  init?(_ group: QuorumGroup, seenFrom node: Node, entry: NodeEntry, in context: FleetContext) {
+  init?(_ group: QuorumGroup, seenFrom node: Node, in evaluation: Evaluation) {
     guard let service = node.services.first(where: { $0.name.value == group.service.value }) else {
       return nil
     }
-    let evaluation = Evaluation(context: context, entry: entry, role: "", service: service, parameters: [:])
     self.service = service
     self.group = group
-    own = Self.voter(entry, in: evaluation)
-    others = group.voters.filter { $0.value != node.name.value }.compactMap { context.entry($0.value) }
-      .map { Self.voter($0, in: evaluation) }.filter { !$0.endpoints.isEmpty }
+    // On NixOS, the installer has no release that would name the certificates.
+    let readiness = service.health.ready.flatMap { $0.usesTLS && node.target.isNixOS ? nil : $0 }
+    own = Self.voter(evaluation.entry, of: service, readiness: readiness, in: evaluation)
+    others = group.voters.filter { $0.value != node.name.value }.compactMap {
+      evaluation.context.entry($0.value)
+    }
+    .map { Self.voter($0, of: service, readiness: readiness, in: evaluation) }.filter {
+      !$0.endpoints.isEmpty
+    }
   }
 
   var name: Name { group.name.value }
@@ -55,27 +60,29 @@ struct VoterGroup {
   }
 
   /// Returns how the node of `evaluation` can ask a voter.
-  private static func voter(_ peer: NodeEntry, in evaluation: Evaluation) -> Voter {
-    let service = evaluation.service
-    let context = evaluation.context
+  private static func voter(
+    _ peer: NodeEntry, of service: Service, readiness: Health.Probe?, in evaluation: Evaluation
+  ) -> Voter {
     var voter = Voter(node: peer.name.value)
-    for ownPort in service.ports {
-      let declared = context.ports[service.name.value]?[ownPort.name.value]
+    for port in evaluation.reachableEndpoints(of: service.name.value, on: peer).map(\.port) {
       // systemd accepts connections at a socket even while its service is stopped.
-      guard let port = peer.portOverrides[service.name.value]?[ownPort.name.value] ?? declared,
-        port.transport == .tcp, ownPort.socket == nil, port.isOpenToPeers(hasFirewall: peer.hasFirewall),
-        let common = evaluation.commonNetwork(with: peer, wanted: port.network?.value)
+      guard let ownPort = service.ports.first(where: { $0.name.value == port.name.value }),
+        port.transport == .tcp, ownPort.socket == nil
       else { continue }
-      let name = context.fleet.fullName(of: peer)
-      voter.endpoints.append("\(common.address?.description ?? name)/\(port.number.value)")
-      guard let ready = service.health.ready, ready.asksOverHTTP(at: ownPort.number.value) else { continue }
-      voter.probe = ready.operand(sentTo: "\(common.address?.bracketed ?? name):\(port.number.value)")
+      // A node's own name may lead to its loopback interface, so the address comes first.
+      let address = evaluation.commonNetwork(with: peer, wanted: port.network?.value)?.address
+      let name = evaluation.context.fleet.fullName(of: peer)
+      voter.endpoints.append("\(address?.description ?? name)/\(port.number.value)")
+      guard let readiness, readiness.asksOverHTTP(at: ownPort.number.value) else { continue }
+      voter.probe = readiness.operand(sentTo: "\(address?.bracketed ?? name):\(port.number.value)")
     }
     return voter
   }
 }
 
 extension Health.Probe {
+  fileprivate var usesTLS: Bool { if case .http(_, let isSecure, _, _) = kind { isSecure } else { false } }
+
   /// Returns whether the probe sends a request to this port.
   fileprivate func asksOverHTTP(at port: PortNumber) -> Bool {
     guard case .http(let url, _, _, _) = kind else { return false }

@@ -3,19 +3,21 @@ internal import InstallerCalls
 
 /// Runs probes with the addresses and certificates of a release.
 final class ReleaseProbes {
-  private let manifest: BundleManifest
+  private let ports: [BundleManifest.Port]
   private let prober: Prober
 
-  init(manifest: BundleManifest, calls: any InstallerCalls, console: Console) {
-    self.manifest = manifest
-    prober = Prober(calls: calls, clients: Self.makeClients(for: manifest, calls: calls), console: console)
+  /// - Parameter manifest: It is `nil` on a node without a release, such as one with NixOS.
+  init(manifest: BundleManifest?, calls: any InstallerCalls, console: Console) {
+    ports = manifest?.ports ?? []
+    let clients = Self.makeClients(for: manifest?.secrets ?? [], calls: calls)
+    prober = Prober(calls: calls, clients: clients, console: console)
   }
 
   /// Runs a probe once and returns the reason why it fails, with secrets redacted, or `nil` if it passes.
   func failureReason(of probe: BundleManifest.Probe) -> String? {
     var probe = probe
     if let port = probe.port {
-      let declaredPort = manifest.ports.first { $0.number == port.number && $0.transport == port.transport }
+      let declaredPort = ports.first { $0.number == port.number && $0.transport == port.transport }
       probe.address = declaredPort?.address ?? probe.address
     }
     return prober.failureReason(of: probe)
@@ -33,11 +35,11 @@ final class ReleaseProbes {
     let activeRelease = ignoringIOErrors { () throws(InstallerError) in
       try InstalledRelease.load(at: NodePaths.current, in: tree)
     }
-    guard let release = activeRelease ?? nil else {
+    guard let release = activeRelease else {
       console.log(.error, "cannot read the active release")
       return ExitCode.usage.rawValue
     }
-    let releaseProbes = ReleaseProbes(manifest: release.manifest, calls: tree.calls, console: console)
+    let releaseProbes = ReleaseProbes(manifest: release?.manifest, calls: tree.calls, console: console)
     for probe in probes {
       if let reason = releaseProbes.failureReason(of: probe) {
         console.printResult(reason)
@@ -49,16 +51,18 @@ final class ReleaseProbes {
 
   /// Returns the web clients to try, in order: each of the node's certificates with the authority that signed it, then
   /// each authority alone, then the system's authorities.
-  private static func makeClients(for manifest: BundleManifest, calls: any InstallerCalls) -> [WebClient] {
+  private static func makeClients(for secrets: [BundleManifest.Secret], calls: any InstallerCalls)
+    -> [WebClient]
+  {
     var clients: [WebClient] = []
-    for secret in manifest.secrets {
+    for secret in secrets {
       guard let certificate = secret.certificate, let key = certificate.key else { continue }
       clients.append(
         WebClient(
           calls: calls, authority: certificate.authority.map { "/" + $0 },
           identity: (certificate: "/" + secret.path, key: "/" + key)))
     }
-    for secret in manifest.secrets where !secret.isPrivate && secret.certificate == nil {
+    for secret in secrets where !secret.isPrivate && secret.certificate == nil {
       clients.append(WebClient(calls: calls, authority: "/" + secret.path))
     }
     return clients + [WebClient(calls: calls)]
