@@ -41,7 +41,7 @@ public struct NodeAnswer: Hashable, Sendable {
   /// SHA-256 of the private Ed25519 host key that a NixOS node uses, wherever that file is.
   public let hostKeyDigest: String?
   /// The partitions to which the running NixOS system writes GRUB.
-  public let efiPartitions: EFIPartitions
+  public let efiPartitions: BootLoaderTargets
   /// The certificate files that exist, by path.
   public let certificates: [String: [UInt8]]
   /// What rollouts have done to it.
@@ -131,7 +131,7 @@ public struct NodeAnswer: Hashable, Sendable {
     needsReboot = values["reboot"] != nil || installed.contains { $0.updates(running) }
     secrets = files("secret", question.secrets).mapValues { String($0.prefix(64)) }
     hostKeyDigest = values["nixos.host-key"].map { String($0.prefix(64)) }
-    efiPartitions = EFIPartitions(lines)
+    efiPartitions = BootLoaderTargets(efiPartitionsIn: lines)
     certificates = files("certificate", question.certificates).compactMapValues {
       Base64.decode(Array($0.utf8))
     }

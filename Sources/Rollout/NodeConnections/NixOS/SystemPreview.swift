@@ -52,8 +52,8 @@ public struct SystemPreview: Hashable, Sendable {
   public let hostKeyDestination: String?
   /// The change of the host ID, if that may keep the node from importing its ZFS pools.
   public let hostIDChange: HostIDChange?
-  public let efiPartitions: EFIPartitions
-  public let bootDisks: BootDisks
+  public let efiPartitions: BootLoaderTargets
+  public let bootDisks: BootLoaderTargets
 
   /// `nil` if the node does not have the system.
   init?(_ output: [UInt8]) {
@@ -67,8 +67,8 @@ public struct SystemPreview: Hashable, Sendable {
     directories = lists["directory"] ?? []
     hostKeyDestination = values["host-key.destination"]
     hostIDChange = HostIDChange(answer)
-    efiPartitions = EFIPartitions(answer)
-    bootDisks = BootDisks(answer)
+    efiPartitions = BootLoaderTargets(efiPartitionsIn: answer)
+    bootDisks = BootLoaderTargets(bootDisksIn: answer)
     addedUnits = Set(lists["adds"] ?? []).sorted()
     (bootsOnce, countsDown) = (values["boots"] != nil, values["counts"] != nil)
     // As NixOS does it: only what both systems name counts.

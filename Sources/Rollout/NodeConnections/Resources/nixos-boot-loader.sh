@@ -66,7 +66,7 @@ is_grub_installed() {
 
 has_mount() { mounts "$1" | cut -d ' ' -f 1 | grep -qxF -e "$2"; }
 
-# describe_esps RUNNING-SYSTEM SYSTEM: prints lines for `EFIPartitions`. grub-install refuses a directory that is not on FAT,
+# describe_esps RUNNING-SYSTEM SYSTEM: prints lines for `BootLoaderTargets`. grub-install refuses a directory that is not on FAT,
 # and NixOS then fails. A switch mounts the partitions that are new in the system.
 describe_esps() {
   grub_configurations "$2" | while read -r xml; do
@@ -81,7 +81,7 @@ describe_esps() {
   done
 }
 
-# describe_boot_disks SYSTEM: prints lines for `BootDisks`. For BIOS, grub-install runs on each disk, unless NixOS has a record
+# describe_boot_disks SYSTEM: prints lines for `BootLoaderTargets`. For BIOS, grub-install runs on each disk, unless NixOS has a record
 # of this GRUB on the same disks.
 describe_boot_disks() {
   grub_configurations "$1" | while read -r xml; do
