@@ -10,6 +10,17 @@ internal import Publishing
 
 /// What a build of some nodes would change in a directory of results. Nothing is written.
 public struct FleetDifference {
+  /// A node's own changes, and what is needed to add those of the files that all NixOS nodes share.
+  private struct ComparedNode {
+    let changes: NodeChanges
+    /// The files of the flake that `ServiceNames` leaves to the node.
+    let ownFiles: [Artifact]
+    /// The comparison with the former flake, or `nil` for a node that is new or does not run NixOS.
+    var flakeComparison: NodeComparison?
+    /// The comparison of the node's own modules, or `nil` if it has none.
+    var userModules: UserModuleChanges?
+  }
+
   private let part: FleetSelection.Part
   private let inputs: BuildInputs
   private let origins: OriginTexts
@@ -51,7 +62,7 @@ public struct FleetDifference {
     let identity = InputIdentity.fleet(part.context)
     var report = Report()
     var gathering = FleetGathering(part.context.fleet)
-    var nodes: [(changes: NodeChanges, inFlake: NodeComparison?, own: [Artifact])] = []
+    var nodes: [ComparedNode] = []
     var formerNodes = try FormerNodes(
       in: former, currentNames: Set(part.context.fleet.roster.map(\.name.value.description)))
     let services: ServiceNames = ServiceNames()
@@ -65,13 +76,18 @@ public struct FleetDifference {
       let isNew = formerNodes.lacks(name.description)
       guard let formerName = isNew ? try formerNodes.claimFormerName(of: products.node) : name.description
       else {
-        nodes.append((NodeChanges(addedNode: qualified(name.description)), nil, own))
+        nodes.append(
+          ComparedNode(changes: NodeChanges(addedNode: qualified(name.description)), ownFiles: own))
         continue
       }
-      let comparison = NodeComparison(
-        node: products.node, formerName: formerName, fleetDirectory: former,
-        userFiles: products.node.ownModules.isEmpty && products.node.ownDisks == nil ? [] : products.flake)
-      nodes.append((try changes(products, comparison), products.node.target.isNixOS ? comparison : nil, own))
+      let comparison = NodeComparison(node: products.node, formerName: formerName, fleetDirectory: former)
+      let userModules = comparison.compareUserModules(with: ComparedFiles(products.flake))
+      let hasUserModules = !products.node.ownModules.isEmpty || products.node.ownDisks != nil
+      nodes.append(
+        ComparedNode(
+          changes: try changes(products, comparison, userModules: userModules), ownFiles: own,
+          flakeComparison: products.node.target.isNixOS ? comparison : nil,
+          userModules: hasUserModules ? userModules : nil))
     }
     try sources.frames.check()
     if gathering.hasFlake { report.merge(NixEmission.report(onLockOf: part.context.fleet).errors) }
@@ -79,16 +95,14 @@ public struct FleetDifference {
     let shared = try sharedChanges(&gathering)
     let shares: [String: ServiceNames.Share] = try shares(of: services)
     var all: [NodeChanges] = []
-    for (var changes, comparison, own) in nodes {
-      if let comparison {
+    for node in nodes {
+      var changes = node.changes
+      if let comparison = node.flakeComparison {
         let use: FlakeUse = FlakeUse(comparison.node)
         if let share = shares[comparison.name] {
-          changes.entries += try entries(of: share, beside: own, comparison)
+          changes.entries += try entries(of: share, beside: node.ownFiles, comparison)
         }
-        let userFiles = comparison.userFiles
-        let userModules =
-          userFiles.isEmpty ? nil : comparison.compareUserModules(with: ComparedFiles(userFiles))
-        changes.entries += shared.map { entry($0.change, $0.meaning?(use), userModules: userModules) }
+        changes.entries += shared.map { entry($0.change, $0.meaning?(use), userModules: node.userModules) }
       }
       all.append(changes)
     }
@@ -101,9 +115,9 @@ public struct FleetDifference {
     NodeChanges(deletedNode: qualified(node), formerFiles: ComparedFiles { "\(former)/\(node)/\($0)" })
   }
 
-  private func changes(_ products: NodeProducts, _ comparison: NodeComparison) throws(PublishingError)
-    -> NodeChanges
-  {
+  private func changes(
+    _ products: NodeProducts, _ comparison: NodeComparison, userModules: UserModuleChanges
+  ) throws(PublishingError) -> NodeChanges {
     let (node, name) = (comparison.node, comparison.name)
     let (old, new) = (comparison.formerFiles, ComparedFiles(products.tree.artifacts + products.flake))
     let secrets = SecretComparison(try BuiltSecrets(node, inputs))
@@ -124,7 +138,6 @@ public struct FleetDifference {
       shownIn: "flake/nodes/\(name)/"
     )
     .filter { $0.path != SharedServices.list(of: name) || $0.kind != .changed }
-    let userModules = comparison.compareUserModules(with: new)
     return NodeChanges(
       node: qualified(name),
       status: comparison.formerName == name ? .kept : .renamed(from: qualified(comparison.formerName)),

@@ -10,8 +10,6 @@ struct NodeComparison {
   let formerName: String
   /// The former results of the whole fleet.
   let fleetDirectory: String
-  /// The node's next files in the flake if it has modules of its own, and otherwise none.
-  let userFiles: [Artifact]
 
   var name: String { node.name.value.description }
 
