@@ -77,8 +77,10 @@ switch() {
   [ -e "$state/previous" ] || running_system >"$state/previous"
   replace "$state/script" <"$0" && start_countdown "$state/script" || { rm "$state/previous"; return 1; }
   if ! { place "$secrets" "$state/backup" && activate "$system" "$seconds" "$patience"; }; then
-    undo && echo 'the new system cannot be activated' >&2
-    return 1
+    # The statuses are those of imagegen-install for a rollback that has failed, and for one that has succeeded.
+    undo || return 41
+    echo 'the new system cannot be activated' >&2
+    return 40
   fi
   restart_readers "$state/readers"
   grant "$seconds"
