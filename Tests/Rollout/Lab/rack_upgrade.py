@@ -82,6 +82,8 @@ class ArmedByFourthVersion(RackCase):
         machine = self.machines["n02"]
         machine.signal("on")
         eventually(lambda: self.answers(machine.address, 8000), 300)
+        # The service answers before the first installation has ended, and `deploy` refuses a node that is installing.
+        eventually(lambda: lab.on("n02", "systemctl is-active imagegen-first-release", check=False) == "inactive")
         lab.run("imagegen publish rack --to pxe")
         self.assert_installed("n02")
         self.assertRegex(lab.run("imagegen boot list --to pxe"), r"n01 .*installed.*\n.*n02 .*installed")
