@@ -116,6 +116,18 @@ class Operands(ProjectCase):
             command = self.offered(self.type(f"imagegen restart {nodes} --yes", 2), f"restart SERVICE {nodes}")
             self.type(command.replace("SERVICE", "app") + " --yes", 3)
 
+    def test_a_restart_of_an_unknown_service_offers_no_command_with_its_name(self):
+        for services in "ap", "store,ap":
+            text = self.type(f"imagegen restart {services} --yes", 2)
+            self.assertRegex(text, "no fleet has a service `ap`\n.*use one of: app, store")
+            self.assertNotIn("imagegen restart", text)
+
+    def test_exec_with_a_node_offers_a_command_for_that_node(self):
+        self.type("imagegen secrets shop")
+        for words, status in ("node01", 2), ("node01 ls", 2), ("node01 -- ls", 1):
+            self.type(self.offered(self.type(f"imagegen exec {words}", status), "ssh node01").replace("COMMAND", "ls"), 3)
+        self.assertNotIn("imagegen ssh", self.type("imagegen exec app", 2))
+
     def test_swapped_operands_are_offered_in_their_order(self):
         self.type("imagegen secrets shop; mkdir .ssh; ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519")
         for wrong, status, right, then in [

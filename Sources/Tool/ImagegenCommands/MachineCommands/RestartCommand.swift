@@ -36,7 +36,8 @@ struct RestartCommand: RolloutCommand {
     do {
       nodes = try NodeOperands(Array(operands.dropFirst()), session.arguments, form: "\(operands[0]) FLEET")
     } catch {
-      throw Self.missingServiceError(for: operands, in: session) ?? error
+      throw Self.missingServiceError(for: operands, in: session)
+        ?? Self.unknownServiceError(among: services, in: session) ?? error
     }
     try self.init(session, services: services, nodes: nodes)
     self.operands = operands
@@ -96,6 +97,17 @@ struct RestartCommand: RolloutCommand {
     let command = OfferedCommand(.restart, ["SERVICE"] + operands)
     return .usage(
       "restart needs a service before \(operands[0])", help: "run `\(command)` with the same options")
+  }
+
+  /// Returns an error if no fleet has one of the services, so that no help repeats its name. Returns nil otherwise.
+  private static func unknownServiceError(among services: [String], in session: Session) -> CommandFailure? {
+    guard let selection = FleetSelection.lookUp([], in: session), !selection.report.hasErrors else {
+      return nil
+    }
+    let knownNames = Set(selection.serviceNames).sorted()
+    guard let unknownName = services.first(where: { !knownNames.contains($0) }) else { return nil }
+    let advice = knownNames.isEmpty ? "add a service to the fleet" : "use one of: \(knownNames.abridged())"
+    return .usage("no fleet has a service `\(unknownName)`", help: advice)
   }
 }
 

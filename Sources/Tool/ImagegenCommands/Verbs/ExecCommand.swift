@@ -42,7 +42,11 @@ enum ExecCommand {
     }
     let all: [String] = session.arguments.operands
     guard let count = session.arguments.operandsAfterDashes, count > 0 else {
-      throw .usage("exec needs a command after `--`", help: form)
+      let name = all.first.flatMap(Name.init)
+      let advice = name.flatMap { name in
+        FleetSelection.lookUp([], in: session).flatMap { adviceForNode(named: name, in: $0) }
+      }
+      throw .usage("exec needs a command after `--`", help: form + (advice ?? ""))
     }
     let (names, command): ([String], [String]) = (all.dropLast(count), all.suffix(count))
     guard (1...2).contains(names.count) else {
@@ -91,11 +95,16 @@ enum ExecCommand {
     }
     let names = Set(services).sorted().map(\.description)
     let advice = names.isEmpty ? "run `imagegen check`" : "use one of: " + names.abridged()
-    guard selection.parts.contains(where: { $0.nodes.contains(name) }) else { return advice }
+    return advice + (adviceForNode(named: name, in: selection) ?? "")
+  }
+
+  /// Returns the end of a help line that says how to run a command on a node, or `nil` if no node has that name.
+  private static func adviceForNode(named name: Name, in selection: FleetSelection) -> String? {
+    guard selection.parts.contains(where: { $0.nodes.contains(name) }) else { return nil }
     let command =
       Session.lab == nil
       ? OfferedCommand(.ssh, [name.description, "--", "COMMAND"])
       : OfferedCommand(.labExec, ["--on", name.description, "--", "COMMAND"])
-    return "\(advice); for a command on the node \(name), run `\(command)`"
+    return "; for a command on the node \(name), run `\(command)`"
   }
 }

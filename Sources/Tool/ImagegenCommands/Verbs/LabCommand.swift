@@ -196,6 +196,7 @@ enum LabCommand {
     -> CommandFailure
   {
     guard let host = try lab.hosts(named: arguments.values("on")).last else {
+      try requireProgramInsteadOfHost(in: arguments.operands, lab: lab)
       return .environment(HostProgram.replace(by: lab.visit(arguments.operands)))
     }
     guard lab.process(of: host) != nil else {
@@ -203,6 +204,17 @@ enum LabCommand {
         status: .environment, message: "\(host) is off", help: "run `\(imagegen: .labOn, host)`")
     }
     return .environment(HostProgram.replace(by: lab.console(of: host, arguments.operands)))
+  }
+
+  /// Throws if a command begins with the name of a host, and this machine has no such program.
+  private static func requireProgramInsteadOfHost(in command: [String], lab: Lab) throws(CommandFailure) {
+    guard let name = command.first, lab.hosts.contains(where: { $0.description == name }),
+      HostProgram.find(name) == nil
+    else { return }
+    let hostCommand = command.count > 1 ? command.dropFirst().map(shellWord) : ["COMMAND"]
+    throw .usage(
+      "\(name) is a host, not a program",
+      help: "run `\(OfferedCommand(.labExec, ["--on", name, "--"] + hostCommand))`")
   }
 
   private static func forward(_ session: Session) throws(CommandFailure) -> CommandFailure {
