@@ -85,10 +85,10 @@ final class Console {
     writeLog(line)
   }
 
-  /// Logs a finding that does not stop the release, in one line that a rollout can pass on.
+  /// Logs a finding that does not stop the release, in one line. A rollout passes it on if it names a file or unit.
   func reportWarning(_ finding: InstallerError) {
     let message = Self.summary(of: finding, label: "warning") + (finding.help.map { "; " + $0 } ?? "")
-    log(.warning, message, about: finding.subject)
+    log(.warning, message, about: finding.subject ?? finding.unit)
   }
 
   /// Logs why the services of a release do not run, and remembers the first unit that failed.

@@ -26,7 +26,8 @@ final class StateAccessCheck: NodeCheck {
       inspection.warnings.append(
         InstallerError(
           .layout, "\(state.unit) runs as \(user), who cannot write to its state in /\(state.path)",
-          help: "if that directory is for this service alone, run `chown -R \(user): /\(path)` on the node"))
+          help: "if that directory is for this service alone, run `chown -R \(user): /\(path)` on the node",
+          unit: state.unit))
     }
   }
 
