@@ -39,7 +39,7 @@ struct NodeOverview {
       guard let status = answer.status, let activeRelease = status.release else { return }
       addActiveRelease(activeRelease, status: status)
       addActivationState(from: status)
-      addFileIntegrity(from: status)
+      addFileIntegrity(from: status, history: answer.history)
       guard !answer.isRemoved else {
         section.addField("removed", value: .bool(true), note: "removed from its clusters")
         return
@@ -138,17 +138,18 @@ struct NodeOverview {
   }
 
   /// Adds how the node's files differ from the signed release, or why they could not be compared.
-  private mutating func addFileIntegrity(from status: NodeStatus) {
+  private mutating func addFileIntegrity(from status: NodeStatus, history: NodeHistory) {
     if let first = status.addedFiles.first {
       let others = status.addedFiles.count > 1 ? " and others" : ""
       section.addField(
         "addedFiles", value: .strings(status.addedFiles), note: "added: \(terminalSafe(first))\(others)")
     }
     if status.isInterrupted {
-      section.addField("interrupted", value: .bool(true), note: "interrupted")
+      let work = UnfinishedWork(lastRun: status.lastRun, history: history)
+      section.addField("interrupted", value: .bool(true), note: work.note)
       section.report.merge(
         node.finding(
-          RolloutRules.interrupted, message: "has an interrupted installation or a failed restart",
+          RolloutRules.interrupted, message: work.message,
           help: "run `\(suggestions.command(.deploy, "--yes"))`"))
     } else if let reason = status.unattested {
       section.addField("filesUnknown", value: .string(reason), note: "files not compared")

@@ -64,6 +64,10 @@ extension NodeShell {
     public var isDone: Bool { code == .done || code == .waived }
     /// The same of a switch, which may also have finished what an earlier one began.
     public var isSwitched: Bool { isDone || code.map(Self.switched.contains) == true }
+    /// Whether a switch has failed after it began to start the services of its release.
+    public var hasFailedInActivation: Bool {
+      [.rolledBack, .rollbackFailed, .unhealthy, .manager].contains(code)
+    }
     /// Whether another installer or another rollout has the node.
     public var isBusy: Bool { code == .busy }
     /// Whether the content of a file is not the signed one, or is missing.

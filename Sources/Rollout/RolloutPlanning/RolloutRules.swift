@@ -139,8 +139,8 @@ public enum RolloutRules {
     "RO020", "release-failed",
     finds: "A release whose services did not become ready on a node.",
     why: """
-      The node has returned to the release before, and the rollout has stopped. Nodes that were done keep the new \
-      release.
+      The rollout has stopped, and nodes that were done keep the new release. The end of the error says whether this \
+      node has refused the release, has rolled back, or still runs it.
       """,
     example: "imagegen deploy etcd --yes",
     instead: "imagegen rollback etcd --last  # to take the others back")
@@ -181,7 +181,7 @@ public enum RolloutRules {
   /// Work that was left undone.
   public static let interrupted = Rule(
     "RO025", "interrupted",
-    finds: "A rollout or an installation that was interrupted.",
+    finds: "A rollout or an installation that was interrupted, or a restart that has failed.",
     why: "The fleet runs two releases, or a node's services may not run.",
     example: "Ctrl-C during imagegen deploy etcd --yes", instead: "imagegen deploy etcd --resume --yes")
 

@@ -10,6 +10,7 @@ from lab import NODES, LabCase, eventually
 from plans import WITHIN
 
 FIRST, SECOND = "node01", "node02"
+NOT_SWITCHED = "it did not switch, and still runs release"
 WELL = 'script = "exec sleep infinity";'
 
 
@@ -48,10 +49,10 @@ defaults: {json.dumps(defaults)}
     def systems(self):
         return nixos_hosts.systems(self.lab)
 
-    def goes_back(self, reason, options=""):
+    def goes_back(self, reason, options="", result="it rolled back to release"):
         before = self.systems()
         said = self.lab.deploy(options, 1)
-        self.assertRegex(said, f"RO020]: {FIRST} failed: .*{reason}")
+        self.assertRegex(said, f"RO020]: {FIRST} failed: .*{reason}.*; {result}")
         self.assertNotIn("step 2 of", said)
         self.assertEqual(self.systems(), before)
         eventually(lambda: self.lab.on(FIRST, "systemctl is-active web", check=False) == "active")
@@ -96,7 +97,7 @@ class Units(ModuleCase):
         run = self.lab.start("imagegen deploy bare --yes").until(f"{FIRST}: all services ready")
         self.lab.on(FIRST, "touch /run/end")
         said = run.end(1)
-        self.assertIn(f"{FIRST} has failed since its update: web.service has failed", said)
+        self.assertIn(f"{FIRST} has failed since its update: web.service has failed; it does not roll back, and keeps release", said)
         self.lab.follow(said, "--last")
         self.assertEqual(self.systems(), before)
 
@@ -176,7 +177,7 @@ class Reboots(ModuleCase):
         self.addCleanup(self.lab.on, FIRST, "rm -f /var/lib/initrd-key")
         generations = self.generations()
         self.inhibit(service("web"), secret)
-        self.goes_back("lacks a secret.*/var/lib/initrd-key", "--reboot needed")
+        self.goes_back("lacks a secret.*/var/lib/initrd-key", "--reboot needed", result=NOT_SWITCHED)
         self.assertEqual((self.boots(), self.generations()), ([], generations))
         maker = """environment.systemPackages = [ (derivation { name = "key"; system = "x86_64-linux"; builder = "/bin/busybox";
             program = builtins.toFile "key" "#!/bin/sh\\necho new >/var/lib/initrd-key"; PATH = "/build"; args = [ "sh" "-ec"
@@ -191,7 +192,7 @@ class Reboots(ModuleCase):
         self.lab.on(FIRST, "readlink -f /run/current-system >/boot/stuck")
         self.addCleanup(self.lab.on, FIRST, "rm /boot/stuck")
         self.write(service("web"))
-        self.goes_back("has booted another system", "--reboot always")
+        self.goes_back("has booted another system", "--reboot always", result=NOT_SWITCHED)
         self.lab.deploy()
         said = self.lab.deploy("--reboot always", 1)
         self.assertIn(f"RO061]: {FIRST} has booted", said)

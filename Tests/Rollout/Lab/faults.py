@@ -254,7 +254,7 @@ class Node(FaultCase):
         self.lab.on("node03", """set -e; mount -t tmpfs -o size=4m,mode=755 none /mnt; cp -a /etc/imagegen/. /mnt
             mount --bind /mnt /etc/imagegen; ! cat /dev/zero >/mnt/filler 2>/dev/null""")
         said = run.signal(signal.SIGCONT).end(1)
-        self.assertIn(f"release {self.old[2]} is active", said)
+        self.assertIn(f"and still runs release {self.old[2]}", said)
         self.assert_updated("node02")
         self.lab.on("node03", "umount -l /etc/imagegen /mnt")
         self.finish(said)
@@ -318,7 +318,7 @@ class Release(FaultCase):
 
     def locks_out(self, start, stop):
         self.add_saboteur(start, stop)
-        said = self.fails("node02 failed", f"release {self.old[1]} is active")
+        said = self.fails("node02 failed", f"it rolled back to release {self.old[1]}")
         self.assertEqual((self.lab.versions(), self.starts()[::2]), (self.old, self.before[::2]))
         self.assertNotIn("--last", said)
         self.lab.deploy("--rollback")

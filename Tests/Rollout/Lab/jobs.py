@@ -43,7 +43,7 @@ class Jobs(LabCase):
             said = self.lab.run("imagegen restart app node02 --yes", 1)
             self.assertRegex(said, r"(?s)error\[RO020\]: node02 failed: app.service.*`imagegen rollback shop")
             status = self.lab.run("imagegen status", 1)
-            self.assertIn("node02 has an interrupted installation or a failed restart", status)
+            self.assertIn("node02 has failed to restart app.service", status)
             self.lab.on("node02", f"rm -r {directory}; systemctl daemon-reload")
             self.lab.follow(said + status, offered)
             self.lab.run("imagegen status")

@@ -58,7 +58,7 @@ class Units(OneHost):
 
     def test_1_sshd_outlives_a_first_release_that_fails(self):
         self.stack.release(("services/keeper.yaml", "exec sleep infinity", "exit 1"))
-        self.assertSays(self.stack.deploy(status=1), "no release is active")
+        self.assertSays(self.stack.deploy(status=1), "it rolled back, and has no release")
         self.assertIn("passwordauthentication yes", self.sshd_policy())
         self.stack.release(("services/keeper.yaml", "exit 1", "exec sleep infinity"))
         self.stack.deploy()
@@ -67,7 +67,7 @@ class Units(OneHost):
     def test_2_a_release_that_locks_the_deployer_out_goes_back(self):
         before = self.release_of("web1")
         self.stack.release(("services/ssh.yaml", "PasswordAuthentication no", "DenyUsers root"))
-        self.assertSays(self.stack.deploy("--confirm-within 20s", 1), f"release {before} is active")
+        self.assertSays(self.stack.deploy("--confirm-within 20s", 1), f"it rolled back to release {before}")
         self.assertIn("passwordauthentication no", self.sshd_policy())
         self.stack.edit("services/ssh.yaml", "DenyUsers root", "PasswordAuthentication no")
 
@@ -111,14 +111,14 @@ unit: {Service: {ExecStop: +/bin/cp /etc/saver.conf /run/saved}}
 
     def test_1_a_first_release_that_fails_stops_with_its_files(self):
         self.stack.release(("services/keeper.yaml", "exec sleep infinity", "exit 1"))
-        self.assertSays(self.stack.deploy(status=1), "no release is active")
+        self.assertSays(self.stack.deploy(status=1), "it rolled back, and has no release")
         self.assertEqual(self.on("cat /run/saved; rm /run/saved"), "saved")
 
     def test_2_deploy_ends_when_the_former_release_is_ready(self):
         good = self.stack.release(("services/keeper.yaml", "exit 1", "exec sleep infinity"), ("nodes/web1.yaml", "keeper, saver", "keeper"))
         self.stack.deploy()
         self.stack.release(("services/keeper.yaml", "exec sleep infinity", "exit 1"), ("nodes/web1.yaml", "keeper", "keeper, saver"))
-        self.assertSays(self.stack.deploy(status=1), f"release {good} is active")
+        self.assertSays(self.stack.deploy(status=1), f"it rolled back to release {good}")
         self.stack.type("imagegen lab status")
         self.assertEqual(self.on("cat /run/saved"), "saved")
 
@@ -175,7 +175,7 @@ class Repository(OneHost):
         cls.publish(1)
 
     @classmethod
-    def publish(cls, version):
+    def publish(cls, version, program="/bin/sleep"):
         """Its scripts enable and restart the unit, as those of Debian's packages do."""
         tree, archive = cls.work / f"tree-{version}", cls.work / f"archive-{version}"
         control = f"Package: greeter\nVersion: {version}\nArchitecture: all\nMaintainer: operator@my.example\nDescription: waits\n"
@@ -190,7 +190,7 @@ class Repository(OneHost):
             (tree / name).write_text(text)
         (tree / "DEBIAN/postinst").chmod(0o755)
         (tree / "usr/bin").mkdir(parents=True)
-        shutil.copy("/bin/sleep", tree / "usr/bin/greeter")
+        shutil.copy(program, tree / "usr/bin/greeter")
         archive.mkdir()
         cls.stack.type(f"dpkg-deb --root-owner-group --build {tree} {archive}/greeter.deb")
         package = (archive / "greeter.deb").read_bytes()
@@ -233,7 +233,20 @@ class Repository(OneHost):
         self.assertEqual(self.on(f"readlink /proc/{self.process('web1', 'greeter')}/exe"), "/usr/bin/greeter")
         self.assertNotIn("RO104", self.stack.type("imagegen lab status"))
 
-    def test_4_a_wrong_key_is_refused_although_apt_has_the_lists(self):
+    def test_4_a_service_that_fails_after_an_upgrade_is_reported_and_a_fixed_package_repairs_it(self):
+        self.publish(3, "/bin/false")
+        said = self.stack.type("imagegen lab upgrade shop --yes", 1)
+        self.assertRegex(said, rf"RO020\]: web1 failed: greeter.service.*; it still runs release {self.release_of('web1')}, and keeps the upgraded packages")
+        self.assertEqual(self.version(), "3")
+        status = self.stack.type("imagegen lab status", 1)
+        self.assertSays(status, "web1 has failed to restart greeter.service")
+        self.assertNotIn("interrupted", status)
+        self.publish(4)
+        self.stack.follow(said, "upgrade")
+        self.assertEqual(self.version(), "4")
+        self.stack.type("imagegen lab status")
+
+    def test_5_a_wrong_key_is_refused_although_apt_has_the_lists(self):
         before = self.release_of("web1")
         self.stack.release(("fleet.yaml", "right.asc", "wrong.asc"))
         self.assertSays(self.stack.deploy(status=1), "ND048", self.unknown_key)

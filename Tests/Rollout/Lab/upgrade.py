@@ -182,7 +182,7 @@ class Containers(LabCase):
 
     def test_2_a_release_that_fails_goes_back_to_them(self):
         self.write("broken")
-        self.assertIn(f"release {self.first} is active", self.lab.deploy(status=1))
+        self.assertIn(f"it rolled back to release {self.first}", self.lab.deploy(status=1))
         self.assert_serves(self.first)
 
     def test_3_they_are_updated_and_go_back_with_a_replaced_secret(self):

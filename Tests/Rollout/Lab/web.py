@@ -153,7 +153,7 @@ class Neighbours(ShopCase):
                 {setting}
                 ExecStart=sh -c 'while sleep 3; do ! systemctl cat web | grep -q harmless || {reaction}; done'""")
             said = lab.deploy(status=1)
-            self.assertIn(f"web1 failed: proxy.service {trouble}; release 0.1.0 is active", said)
+            self.assertIn(f"web1 failed: proxy.service {trouble}; it rolled back to release 0.1.0", said)
             eventually(lambda: lab.on("web1", "systemctl is-active proxy", check=False) == "active")
         self.assertIn("which the profile names", lab.deploy("--allow-failed web", 2))
         lab.deploy("--allow-failed proxy")

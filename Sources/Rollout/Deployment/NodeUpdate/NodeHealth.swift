@@ -50,7 +50,8 @@ struct NodeHealth: NodeOperation {
       ? "if the release is at fault, run `\(suggestions.command(.rollback, "--last", "--yes"))`; otherwise "
       : ""
     return node.finding(
-      RolloutRules.unhealthy, message: "has failed since its update: \(outcome.message)",
+      RolloutRules.unhealthy,
+      message: "has failed since its update: \(outcome.message); \(step.keptReleaseText)",
       help: rollbackHelp + "repair the node, then run `\(suggestions.retry)`")
   }
 

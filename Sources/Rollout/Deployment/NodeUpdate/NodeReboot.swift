@@ -20,24 +20,28 @@ struct NodeReboot: NodeOperation {
         step.systemPreview?.bootsOnce == true
         ? "reset the machine, which then boots the previous system"
         : "choose the previous generation in the boot menu at its console"
-      throw .nodeUnavailable(lostNodeError(help: advice + "; then run `\(suggestions.command(.status))`"))
+      throw .nodeUnavailable(
+        lostNodeError(
+          state: "it is unknown which system it runs",
+          help: advice + "; then run `\(suggestions.command(.status))`"))
     }
     guard answer.bootID != previousBootID else {
       guard let state = try? await shell.switchState(on: node.host), let outcome = state.outcome,
         !outcome.isDone
-      else { throw .failed("it has not rebooted") }
-      throw .releaseFailed(ReleaseFailure(outcome: outcome, failedSwitch: state))
+      else { throw .failed("it has not rebooted", stage: .notActivated) }
+      throw .releaseFailed(ReleaseFailure(outcome: outcome, failedSwitch: state, stage: .notActivated))
     }
     // The reboot has ended the lease.
     if let report = try? await context.renewLease(on: node), report.hasErrors {
       throw .nodeUnavailable(report)
     }
     guard answer.status?.release?.digest == step.targetDigest else {
+      if answer.status?.triedSystem == step.targetDigest {
+        throw .failed("the new system has booted, but was not reached in time")
+      }
       throw .failed(
-        answer.status?.triedSystem == step.targetDigest
-          ? "the new system has booted, but was not reached in time"
-          : "it has booted another system: the boot loader did not start the new one, or that did not come up"
-      )
+        "it has booted another system: the boot loader did not start the new one, or that did not come up",
+        stage: .notActivated)
     }
     _ = try? await shell.run(.nixos(["arrive", "\(update.confirmationWindow)"]), on: node.host)
     log("has booted the new system")
@@ -63,7 +67,7 @@ struct NodeReboot: NodeOperation {
     let answer = await awaitAnswer(timeout: node.stopSeconds + NodeUpdate.bootTimeout) {
       $0.bootID != previous.bootID
     }
-    guard let answer else { return lostNodeError(help: help) }
+    guard let answer else { return lostNodeError(state: step.keptReleaseText, help: help) }
     var report = try await context.renewLease(on: node)
     if let expected = previous.status?.release, answer.status?.release?.digest != expected.digest {
       report.merge(
@@ -80,7 +84,8 @@ struct NodeReboot: NodeOperation {
       await health.logJournals(of: outcome.units)
       report.merge(
         node.finding(
-          RolloutRules.unhealthy, message: "is not ready after its reboot: \(outcome.message)", help: help))
+          RolloutRules.unhealthy,
+          message: "is not ready after its reboot: \(outcome.message); \(step.keptReleaseText)", help: help))
     }
     return report
   }
@@ -96,7 +101,7 @@ struct NodeReboot: NodeOperation {
   }
 
   /// Returns the error for a node that does not answer after its reboot.
-  private func lostNodeError(help: String) -> Report {
-    node.finding(RolloutRules.lost, message: "has not returned from its reboot", help: help)
+  private func lostNodeError(state: String, help: String) -> Report {
+    node.finding(RolloutRules.lost, message: "has not returned from its reboot; \(state)", help: help)
   }
 }

@@ -88,10 +88,11 @@ struct NodeSwitch: NodeOperation {
       return 0
     }
     guard let (state, startupSeconds) = await NodeActivation(update: update).awaitSwitchEnd() else {
-      throw .nodeUnavailable(SwitchRecovery(update: update).lostNodeError)
+      throw .nodeUnavailable(await SwitchRecovery(update: update).makeUnknownStateError())
     }
     if let outcome = state.outcome, !outcome.isSwitched {
-      throw .releaseFailed(ReleaseFailure(outcome: outcome, failedSwitch: state))
+      let stage: ReleaseFailure.Stage = outcome.hasFailedInActivation ? .activated : .notActivated
+      throw .releaseFailed(ReleaseFailure(outcome: outcome, failedSwitch: state, stage: stage))
     }
     // The unit of the switch has not outlived a reboot, or emergency mode.
     if state.outcome == nil, step.changesSystem { throw .failed("its switch was cut off") }
@@ -144,9 +145,11 @@ struct NodeSwitch: NodeOperation {
   private func verifyNewSecrets() async throws(SwitchError) {
     guard !step.changedSecrets.isEmpty else { return }
     let answer = await Deadline(seconds: window).poll { try? await shell.ask(node.host, node.fullQuery) }
-    guard let answer else { throw .failed("it does not say whether its secrets were replaced") }
+    guard let answer else {
+      throw .failed("it does not say whether its secrets were replaced", stage: .confirmed)
+    }
     if let path = step.changedSecrets.first(where: { answer.secrets[$0] == step.answer?.secrets[$0] }) {
-      throw .failed("\(path) was not replaced")
+      throw .failed("\(path) was not replaced", stage: .confirmed)
     }
   }
 

@@ -9,5 +9,7 @@ enum SwitchError: Error {
   case nodeUnavailable(Report)
 
   /// Returns the error for a release that has failed for this reason.
-  static func failed(_ reason: String) -> SwitchError { .releaseFailed(ReleaseFailure(reason: reason)) }
+  static func failed(_ reason: String, stage: ReleaseFailure.Stage = .activated) -> SwitchError {
+    .releaseFailed(ReleaseFailure(reason: reason, stage: stage))
+  }
 }

@@ -19,31 +19,41 @@ struct SwitchRecovery: NodeOperation {
 
   private static let switchOutputLineLimit: Int = 10
 
-  /// The error for a node that does not answer after its switch.
-  var lostNodeError: Report {
-    node.finding(
-      RolloutRules.lost, message: "does not answer after the switch",
-      help: "check its network, then run `\(suggestions.command(.status))`; the node rolls back automatically"
-    )
+  /// Returns the error for a node whose switch or rollback has not ended in time, with the cause of a known failure.
+  func makeUnknownStateError(afterFailure reason: String? = nil) async -> Report {
+    let isBusy = (try? await shell.ask(node.host))?.isBusy == true
+    let problem = isBusy ? "has not finished its switch" : "does not answer after the switch"
+    let cause = reason.map { ", which has failed: \($0)" } ?? ""
+    let advice = isBusy ? "wait for it" : "check its network"
+    return node.finding(
+      RolloutRules.lost, message: "\(problem)\(cause); it is unknown which release it runs",
+      help: "\(advice), then run `\(suggestions.command(.status))`; "
+        + "the node rolls back automatically unless its release is confirmed")
   }
 
   /// Logs the journals of the failed units, rolls the node back, and returns an error that says what it runs then.
   func rollBack(after failure: ReleaseFailure) async -> Report {
-    guard let failedState = await awaitIdleNode() else { return lostNodeError }
+    guard let failedState = await awaitIdleNode() else {
+      return await makeUnknownStateError(afterFailure: failure.reason)
+    }
+    var failure = failure
     var diagnosis = await diagnose(failure, status: failedState.status)
     if failedState.status?.unconfirmed != nil {
+      failure.stage = .activated
       log("rolls back")
       progress.updateWait(on: node.name, reason: ProgressLog.rollbackReason)
       _ = try? await update.updater.beginRollback()
     }
-    guard let answer = await awaitRollback(updating: &diagnosis) else { return lostNodeError }
+    guard let answer = await awaitRollback(updating: &diagnosis) else {
+      return await makeUnknownStateError(afterFailure: diagnosis.reason)
+    }
     if !step.isTrialBoot, let bootID = step.answer?.bootID, bootID != answer.bootID {
       diagnosis.reason += ", and it has rebooted"
     }
 
-    var state = answer.status?.release.map { "release \($0.version) is active" } ?? "no release is active"
-    let hasRolledBack = answer.status?.isInterrupted != true && answer.status?.unconfirmed == nil
-    guard hasRolledBack || step.onlyRestartsUnits else {
+    let result = FailedSwitchResult(step: step, failure: failure, answer: answer)
+    var state = result.text
+    guard result.isFinal || step.onlyRestartsUnits else {
       return node.finding(
         RolloutRules.lost, message: "could not roll back: \(diagnosis.reason); \(state)",
         help: node.system.failedRollbackHelp(suggestions: suggestions))

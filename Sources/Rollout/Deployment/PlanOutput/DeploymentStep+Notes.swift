@@ -7,6 +7,21 @@ extension DeploymentStep {
   /// The absolute paths that the step adds, changes or removes.
   var changedFiles: [String] { effect.map { ($0.added + $0.changed + $0.removed).map { "/" + $0 } } ?? [] }
 
+  /// Whether any service may restart, although neither a first start, a reboot nor a dry run explains that.
+  var hasUnpredictableRestarts: Bool {
+    !knowsRestarts && !isFirstRelease && !mayReboot && systemPreview == nil
+  }
+
+  /// The last attempt to install this step's release on the node, if that has failed or was rolled back.
+  var failedAttempt: NodeChange? {
+    guard action == .install else { return nil }
+    let attempt = answer?.history.changes.last { change in
+      [.deploy, .repair].contains(change.action) && change.result != .notStarted
+        && change.to.isSame(as: targetRelease)
+    }
+    return attempt?.result == .failed || attempt?.result == .wentBack ? attempt : nil
+  }
+
   /// The names of the secrets that keep their current values in a rollback, although the earlier release had
   /// other values.
   var retainedSecrets: [String] {

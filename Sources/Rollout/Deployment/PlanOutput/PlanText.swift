@@ -54,9 +54,7 @@ public struct PlanText {
   /// The lines about nodes whose restarts are unknown, and about reboots that remain due.
   private var restartNotes: [String] {
     var lines: [String] = []
-    let unknownCount = plan.steps.values.count { step in
-      !step.knowsRestarts && !step.isFirstRelease && !step.mayReboot && step.systemPreview == nil
-    }
+    let unknownCount = plan.steps.values.count(where: \.hasUnpredictableRestarts)
     if unknownCount > 0 {
       lines.append(
         "restarts are not known for \(countPhrase(unknownCount, noun: "node")): all services count as restarting there"
@@ -68,6 +66,18 @@ public struct PlanText {
     return lines
   }
 
+  /// The line about the nodes on which the last attempt to deploy the same release has failed, if there are any.
+  private var earlierFailureNotes: [String] {
+    let failedSteps = plan.orderedSteps.filter { $0.failedAttempt != nil }
+    guard let attempt = failedSteps.compactMap(\.failedAttempt).max(by: { $0.time < $1.time }) else {
+      return []
+    }
+    return [
+      "this release has failed on \(failedSteps.map(\.node.name).abridged), in a rollout \(attempt.author); "
+        + "see `\(suggestions.command(.history))`"
+    ]
+  }
+
   /// The lines that follow all waves and tasks.
   private var closingNotes: [String] {
     var lines = plan.postponedTasks.map { task, nodes in
@@ -77,7 +87,7 @@ public struct PlanText {
     if !plan.unchangedNodes.isEmpty, plan.hasRollout {
       lines.append("unchanged: \(plan.unchangedNodes.listed)")
     }
-    lines += plan.notes + MoveCheck(plan).notes + plan.outageNotes
+    lines += plan.notes + earlierFailureNotes + MoveCheck(plan).notes + plan.outageNotes
     return lines + plan.secretCosts.map { "cost: \($0)" }
   }
 
@@ -122,8 +132,9 @@ public struct PlanText {
     {
       cells.append("other content, same sequence")
     }
+    let reloadVerb = step.hasUnpredictableRestarts ? "reloads or restarts" : "reloads"
     let unitLists = [
-      ("restarts", step.restartedUnits), ("reloads", step.reloadedUnits), ("stops", step.stoppedUnits),
+      ("restarts", step.restartedUnits), (reloadVerb, step.reloadedUnits), ("stops", step.stoppedUnits),
       ("does not restart", step.activation?.skips ?? []), ("adds", step.systemPreview?.addedUnits ?? []),
     ]
     for (verb, units) in unitLists where !units.isEmpty {
