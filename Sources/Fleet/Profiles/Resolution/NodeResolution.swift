@@ -147,6 +147,7 @@ public struct NodeResolution {
       }
     }
     markDependencies(of: &node)
+    report.merge(ReloadCheck.report(on: node))
     if node.target.hasApt { node.repositories = repositories() }
     let promised = promises(of: node)
     node.disk?.state = promised
