@@ -82,7 +82,7 @@ struct BackupCheck {
   }
 
   private mutating func checkIsStopped(_ service: Service) {
-    guard (service.existingUnit != nil && service.isDependency) || node.replicates(service), let job,
+    guard service.mayBeDatabase || node.replicates(service), let job,
       !job.stops(service), !job.savedDirectories.isDisjoint(with: service.dataDirectories)
     else { return }
     report.add(
@@ -103,5 +103,16 @@ struct BackupCheck {
           at: job.span(ofVariable: "STOP"),
           help: "correct or remove it; units are separated by spaces"))
     }
+  }
+}
+
+extension Service {
+  /// Whether another service depends on this one. A program or container with an HTTP probe is taken for an app instead.
+  fileprivate var mayBeDatabase: Bool {
+    guard isDependency, !isFilesOnly else { return false }
+    let hasHTTPProbe = [health.live, health.ready].contains {
+      if case .http = $0?.kind { true } else { false }
+    }
+    return existingUnit != nil || !hasHTTPProbe
   }
 }

@@ -128,7 +128,8 @@ enum IntentRules {
       "A database or a cluster's member that keeps running during the backup, or an unknown unit in the backup's `STOP`.",
     why: """
       If it writes to its files in place, the backup fails. If it holds its latest data in memory, the snapshot \
-      lacks that data.
+      lacks that data. A service counts as a database if another one depends on it, except for a program or \
+      container with an HTTP probe.
       """,
     example: "environment: {DIRECTORIES: {node: data-directories}}",
     instead: "environment: {DIRECTORIES: {node: data-directories}, STOP: mariadb.service}",

@@ -1,0 +1,4 @@
+service: backup
+environment: {STOP: stopped}
+tasks: {restore: {when: restore, script: restore}}
+files: {script: {builtin: backup}}

@@ -1,0 +1,3 @@
+service: site
+existing-unit: apache2
+requires: [db, queue, stopped, uploads]
