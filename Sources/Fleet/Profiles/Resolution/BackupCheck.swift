@@ -12,7 +12,7 @@ struct BackupCheck {
     job = BackupJob(node)
     let fleetBackup = context.backupService
     let scopes = node.dataScopes { _ in true }
-    guard !node.target.isNixOS, fleetBackup != nil || !scopes.isEmpty else { return }
+    guard fleetBackup != nil || !scopes.isEmpty else { return }
     checkStoppedUnitsExist(among: Array(context.unitNames.values) + node.services.map(\.unit))
     // A service with a restore task looks after its own data.
     for service in node.services where service.hasData && service.restoreTask == nil {
