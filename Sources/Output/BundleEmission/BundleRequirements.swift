@@ -96,7 +96,8 @@ struct BundleRequirements {
         }
       }
     }
-    host.restorable = node.restoreScopes.flatMap(\.data)
+    // On NixOS, the bundle only checks the node, and `deploy` itself looks after the data.
+    if !node.target.isNixOS { host.restorable = node.restoreScopes.flatMap(\.data) }
     if !host.restorable.isEmpty { host.keptMounts = node.disk?.keptMountPoints ?? [] }
     guard node.outputs.contains(.files) else { return host }
     host.containers = node.services.compactMap { $0.container?.launcher.relative }
