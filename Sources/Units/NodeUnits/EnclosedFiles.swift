@@ -24,7 +24,8 @@ public enum EnclosedFiles {
   public static func report(on node: Node, in fleet: Fleet) -> Report {
     var report = Report()
     let owned = WrittenDirectories(node).all.filter { $0.owner != .root }
-    let states: [State] = node.services.filter { !$0.identity.isRoot }.flatMap { service in
+    let services = node.services.filter { !$0.identity.isRoot && !node.leavesDirectoriesToModule(of: $0) }
+    let states: [State] = services.flatMap { service in
       service.state.map {
         State(
           path: $0.hostPath.value, place: $0.name.span, service: service.name.value,

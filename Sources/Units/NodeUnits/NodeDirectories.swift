@@ -74,7 +74,8 @@ extension NodeUnits {
       lines[home]?.isLeftAlone = written.usesTemporaryFiles
     }
     for service in node.services {
-      for path in service.ownedDirectories where written.leavesToTemporaryFiles(service) {
+      for path in service.ownedDirectories
+      where written.leavesToTemporaryFiles(service) && !node.leavesDirectoriesToModule(of: service) {
         add(.directory, path, FileMode(0o700), service.user ?? .root)
         lines[path.value]?.isLeftAlone = written.usesTemporaryFiles
       }

@@ -31,7 +31,7 @@ struct WrittenDirectories {
     usesTemporaryFiles = node.target.leastSystemdVersion >= 252
     lateMounts = DataDisks(node).mounts
     var found: [TargetPath: Directory] = [:]
-    for service in node.services {
+    for service in node.services where !node.leavesDirectoriesToModule(of: service) {
       guard case .account(let account) = service.identity else { continue }
       for path in service.writablePaths where !Self.systemDirectories.contains(path.value.description) {
         if node.services.contains(where: { $0.files.contains { $0.path.value == path.value } }) { continue }
@@ -84,6 +84,13 @@ extension WrittenDirectories.Directory {
     return ["/bin/sh", "-c", script, "sh", path.value.description, owner.description].map {
       ExecWord(.text($0), path.origin)
     }
+  }
+}
+
+extension Node {
+  /// Returns whether a NixOS module creates the service's directories, so that `state` and `writes` only name them.
+  func leavesDirectoriesToModule(of service: Service) -> Bool {
+    target.isNixOS && service.existingUnit != nil
   }
 }
 

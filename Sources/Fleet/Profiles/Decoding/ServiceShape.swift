@@ -15,11 +15,11 @@ enum ServiceShape {
 
   static let ofModule: KeySelection = KeySelection(
     "service", "existing-unit", "description", "parameters", "ports", "health", "tasks", "posture",
-    "start.timeout", "start.stop-timeout", "start.estimate", "user", "credentials", "has-data")
+    "start.timeout", "start.stop-timeout", "start.estimate", "user", "credentials", "has-data", "state",
+    "writes")
 
   static let ofPackage: KeySelection = ofModule.adding(
-    "packages", "replaces", "replaces-packages", "documentation", "requires", "wants", "after", "state",
-    "writes",
+    "packages", "replaces", "replaces-packages", "documentation", "requires", "wants", "after",
     "runtime-directory",
     "working-directory", "environment", "environment-file", "limits", "files",
     "validate", "start.attempts",
