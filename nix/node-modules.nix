@@ -105,6 +105,8 @@ let
           "etc-conflicts.nix"
           "existing-units.nix"
           "first-boot-automation.nix"
+          "restore-hold.nix"
+          "rollout-tasks.nix"
         ])
         ./stale-links.nix
         (load "services.nix")

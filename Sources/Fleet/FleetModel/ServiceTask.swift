@@ -66,6 +66,9 @@ public struct ServiceTask: Sendable {
   /// The file from which that unit reads `secretVariables`.
   public var secretEnvironment: Sourced<TargetPath>?
 
+  /// Whether a rollout runs it with the programs and files of the next release.
+  public var usesNextRelease: Bool { trigger == .beforeRollout || trigger == .restore }
+
   /// Makes a task that runs on request.
   public init(name: Name, script: String) {
     self.name = name

@@ -97,8 +97,15 @@ struct ConfigurationModule {
       : .path([.literal("./"), .interpolation(.literal(module.place))])
   }
 
+  /// The names in nixpkgs of the backup's Debian packages, so that one profile serves the nodes of both systems.
+  private static let debianPackageNames: [String: String] = [
+    "ca-certificates": "cacert", "sqlite3": "sqlite",
+  ]
+
   static func package(_ name: String) -> NixExpression {
-    .select(.name("pkgs"), name.split(separator: ".").map { .literal(String($0)) }, fallback: nil)
+    // An overlay may define Debian's name.
+    let fallback = debianPackageNames[name].map { NixExpression.reference("pkgs", $0) }
+    return .select(.name("pkgs"), name.split(separator: ".").map { .literal(String($0)) }, fallback: fallback)
   }
 
   private var boot: NixSet {

@@ -41,10 +41,8 @@ public enum NixEmission {
       ("network.nix", NetworkModule(node).expression(&report)),
       ("services.nix", services.expression(&report)),
     ]
-    if node.compatibility.includes(.selectedNixModules) {
-      let selection = ModuleSelection(node: node, plan: plan, hasFirstBootSteps: services.hasSteps)
-      modules.append((ModuleSelection.fileName, selection.expression))
-    }
+    let selection = ModuleSelection(node: node, plan: plan, hasFirstBootSteps: services.hasSteps)
+    if selection.isNeeded { modules.append((ModuleSelection.fileName, selection.expression)) }
     if let plan { modules.append(("disko.nix", DiskoModule(plan, of: node).expression)) }
     if let own = node.ownDisks?.module {
       // Among the files that it refers to.

@@ -10,6 +10,8 @@ public struct NixOSAnywhereCommand: Sendable {
     "erases the disks, even of a running node, and checks neither quorum nor host key"
 
   public let nodeName: Name
+  /// Whether the installed node waits for `deploy --restore` or `deploy --start-empty`.
+  public let leavesHold: Bool
   private let fleet: Name
   private let hasExtraFiles: Bool
   private let diskKeys: [(installerPath: String, secret: Name)]
@@ -19,6 +21,7 @@ public struct NixOSAnywhereCommand: Sendable {
   public init?(for node: Node) {
     guard node.target.isNixOS, node.hasDiskLayout else { return nil }
     nodeName = node.name.value
+    leavesHold = RestoreHold(of: node) != nil
     fleet = node.fleet
     hasExtraFiles = node.outputs.contains(.extraFiles) && !node.deliveries.isEmpty
     diskKeys =

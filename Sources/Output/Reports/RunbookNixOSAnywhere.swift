@@ -41,6 +41,14 @@ struct RunbookNixOSAnywhere {
         """)
       page.commands(netbootNodes.map { "imagegen boot installed \($0) --to /srv/pxe" })
     }
+    let heldNodes = nodes.filter { RestoreHold(of: $0) != nil }.map { "\(fleet)/\($0.name.value)" }
+    if !heldNodes.isEmpty {
+      page.paragraph(
+        """
+        The services with data wait until you run `imagegen deploy \(heldNodes.joined(separator: " ")) --start-empty`. \
+        On a machine that replaces another one, pass `--restore` instead.
+        """)
+    }
     for node in nodes where node.hasOwnInstaller && !node.isInstalledWithKexec {
       page.paragraph(
         "Boot \(node.name.value) into its own installer first, which is `\(node.installerName)` in the flake."

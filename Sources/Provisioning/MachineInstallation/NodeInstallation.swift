@@ -86,6 +86,7 @@ struct NodeInstallation: Sendable {
     tell(
       system == .installer
         ? "is installed; if a boot server knows it, run `\(imagegen: .bootInstalled)`" : "is installed")
+    if RestoreHold(of: node) != nil { tell(RestoreHold.nextStep(for: node.identity)) }
   }
 
   /// Runs phases of `install.json` within their time limits.

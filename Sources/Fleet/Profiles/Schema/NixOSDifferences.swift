@@ -22,7 +22,7 @@ extension NixOSDifference {
   private static let refusals: [NixOSDifference] = [
     NixOSDifference(
       key: "validate",
-      reason: "the next system has no files at their paths before the switch",
+      reason: "a rollout does not run it",
       outcome: .refused(
         instead:
           "remove it, and check the file in ExecStartPre= below `unit`, or with `system.checks` in a module")),
@@ -36,7 +36,7 @@ extension NixOSDifference {
       outcome: .refused(instead: "remove it; `start.timeout` says how long the node waits")),
     NixOSDifference(
       key: "try-first",
-      reason: "nothing of the next system runs before the switch",
+      reason: "no service of the next system starts before the switch",
       outcome: .refused(
         instead: "remove it; `socket: true` on a port keeps connections waiting during a restart"),
       applies: { $0.value.scalarText.flatMap(Grammar.truth) == true }),
@@ -68,12 +68,10 @@ extension NixOSDifference {
   ]
 
   private static let tasks: [NixOSDifference] = [
-    trigger(
-      .beforeRollout, "nothing of the next system runs before the switch",
-      instead: "make it a service with `start: {type: oneshot}` that this one requires"),
-    trigger(
-      .restore, "a switch starts all services at once",
-      instead: "remove `when`, and start the task with `imagegen run` on a new node"),
+    triggerInOwnFlake(
+      .beforeRollout, instead: "run the migration in a unit of your flake that the service requires"),
+    triggerInOwnFlake(
+      .restore, instead: "remove `when`, and start the task with `imagegen run` on a new node"),
     trigger(
       .stepDown, "a rollout does not ask who leads",
       instead: "use `when: before-update`, with a script that asks who leads"),
@@ -93,6 +91,12 @@ extension NixOSDifference {
     NixOSDifference(
       key: "state.NAME.size",
       reason: "it is compared with `disk`, but not with the free space of a running node"),
+    NixOSDifference(
+      key: "state", subject: "of an existing unit",
+      reason: "it only names the module's data for backups and moves, and creates nothing"),
+    NixOSDifference(
+      key: "writes", subject: "of an existing unit",
+      reason: "it only names the module's data for backups and moves, and creates nothing"),
     NixOSDifference(
       key: "target.systemd",
       reason: "it follows `nixpkgs` by default, and a node does not compare it with its own"),
@@ -136,6 +140,13 @@ extension NixOSDifference {
       key: "tasks.NAME.when", subject: "when: \(trigger.rawValue)", reason: reason,
       outcome: .refused(instead: instead),
       applies: { $0.value.scalarText == trigger.rawValue })
+  }
+
+  private static func triggerInOwnFlake(_ trigger: ServiceTask.Trigger, instead: String) -> NixOSDifference {
+    NixOSDifference(
+      key: "tasks.NAME.when", subject: "when: \(trigger.rawValue)",
+      reason: "imagegen adds no task to a flake of your own", outcome: .refused(instead: instead),
+      applies: { $0.value.scalarText == trigger.rawValue && $0.node.ownConfiguration != nil })
   }
 
   /// A system has its checks in the file of the first-boot steps.

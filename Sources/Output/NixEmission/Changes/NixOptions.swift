@@ -22,6 +22,13 @@ struct NixOptions {
       return ChangeMeaning(.port, "changes who can log in as \(option[2])")
     case ("users", _) where areServices && !option.contains("extraGroups") && !option.contains("members"):
       return ChangeMeaning(.content, "updates the accounts of services")
+    case ("imagegen", "tasks") where option.count > 3:
+      guard option[3] == "inputs", next.has(option) else {
+        return ChangeMeaning(.content, "changes task \(option[2])")
+      }
+      let isOneWay = next.has(["imagegen", "tasks", option[2], "oneWay"])
+      return ChangeMeaning(
+        .restart, "runs \(isOneWay ? "the one-way " : "")task \(option[2]) before the rollout")
     case ("packages", let service?):
       return .units(
         restarts: node.services.first { $0.name.value.description == service }?.startedUnits ?? [])
@@ -39,6 +46,9 @@ struct NixOptions {
   static let firewall: ChangeMeaning = ChangeMeaning(.port, "reconfigures the firewall")
   static let accounts: ChangeMeaning = ChangeMeaning(.port, "changes accounts, passwords, keys or groups")
   static let bootOrder: ChangeMeaning = .init(.content, "changes the boot order of the next installation")
+  /// A unit restarts when it gains or loses its condition.
+  static let restoreHold: ChangeMeaning = .init(
+    .restart, "changes which units wait for a restore after an installation, and restarts these")
   private static let diskCheck: ChangeMeaning = ChangeMeaning(
     .content, "changes the disk check of the next installation")
   private static let bootEntries: ChangeMeaning = ChangeMeaning(.content, "rewrites the boot entries")
@@ -76,6 +86,7 @@ struct NixOptions {
     ("imagegen.diskPlan", diskCheck), ("imagegen.armedDevices", diskCheck),
     ("imagegen.refusesUnrecognisedDisks", diskCheck), ("imagegen.secretDirectories", diskCheck),
     ("imagegen.suppliedKeyFiles", diskCheck), ("imagegen.bootEntries", bootOrder),
+    ("imagegen.restore", restoreHold),
     ("imagegen", .unclassified("a setting of imagegen's modules")),
     ("networking.firewall", firewall),
     ("networking.hosts", ChangeMeaning(.content, "rewrites /etc/hosts")),
@@ -87,6 +98,7 @@ struct NixOptions {
     ("systemd.tmpfiles", ChangeMeaning(.content, "creates directories and sets their permissions")),
     ("services.lvm", ChangeMeaning(.reboot, "volumes are activated differently at the next boot")),
     ("services.openssh", ChangeMeaning(.port, "reconfigures and restarts sshd.service")),
+    ("programs.ssh", ChangeMeaning(.content, "changes the settings of the ssh client")),
     ("services.first-boot-automation", ChangeMeaning(.restart, "reconfigures the first-boot steps")),
     ("environment.systemPackages", ChangeMeaning(.content, "adds or removes programs")),
     ("users", accounts),

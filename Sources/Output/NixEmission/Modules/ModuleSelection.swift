@@ -16,12 +16,21 @@ struct ModuleSelection {
 
   var expression: NixExpression {
     let importsAll = mayUseAnyModule
-    let paths = usage.filter { $0.value || importsAll }.map {
-      NixExpression.path([.literal("../../modules/" + $0.key)])
-    }
+    let names = usage.filter { $0.value || importsAll }.map(\.key) + taskModules
+    let paths = names.sorted().map { NixExpression.path([.literal("../../modules/" + $0)]) }
     var module = NixSet()
     module.add("imports", to: .list(paths), .standard("nixos.imports"))
     return .set(module)
+  }
+
+  /// Whether the node needs this file. Without it, the node imports `nix/default.nix`.
+  var isNeeded: Bool { node.compatibility.includes(.selectedNixModules) || !taskModules.isEmpty }
+
+  /// The modules for restores and migrations, which `nix/default.nix` does not have.
+  private var taskModules: [String] {
+    let hasTasks = node.services.flatMap(\.tasks).contains(where: \.usesNextRelease)
+    return (RestoreHold(of: node) == nil ? [] : ["restore-hold.nix"])
+      + (hasTasks ? ["rollout-tasks.nix"] : [])
   }
 
   /// Whether the generated files use each module of `nix/default.nix`.

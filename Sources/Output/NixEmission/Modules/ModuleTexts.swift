@@ -36,6 +36,8 @@ public enum ModuleTexts {
     ModuleText(name: "node-installers.nix", text: Resource.nodeInstallers),
     ModuleText(name: "node-modules.nix", text: Resource.nodeModules),
     ModuleText(name: "package.nix", text: Resource.package),
+    ModuleText(name: "restore-hold.nix", text: Resource.restoreHold),
+    ModuleText(name: "rollout-tasks.nix", text: Resource.rolloutTasks),
     ModuleText(name: "stale-links.nix", text: Resource.staleLinks),
     ModuleText(name: "step-switches.nix", text: Resource.stepSwitches),
     ModuleText(name: "vm-choice.nix", text: Resource.vmChoice),

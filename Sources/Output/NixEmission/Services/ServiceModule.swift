@@ -1,5 +1,6 @@
 internal import Artifacts
 internal import Diagnostics
+internal import Digests
 internal import FleetModel
 internal import NodeUnits
 internal import SystemdUnits
@@ -47,10 +48,12 @@ struct ServiceModule {
     for unit in units { add(unit, to: &module, in: all, where: isTaken) }
     if let service {
       addInstances(of: service, to: &module)
+      for task in service.tasks where task.usesNextRelease { add(task, of: service, to: &module) }
       for account in all.node.accounts where account.name.value == service.user {
         all.add(account, to: &module)
       }
       for file in all.files(of: service) { add(file, to: &module) }
+      includeSSHSettings(among: all.files(of: service), in: &module)
       let (links, packages) = all.programs.installed(for: service)
       if let first = links.first {
         module.add(
@@ -99,6 +102,48 @@ struct ServiceModule {
       parent + [options.name], to: .set(set), set.bindings.first?.origin ?? origin, startsGroup: true)
   }
 
+  /// Adds the options of rollout-tasks.nix for a migration or a restore task.
+  private func add(_ task: ServiceTask, of service: Service, to module: inout NixSet) {
+    let taskOrigin = task.span.map(Origin.profile) ?? origin
+    var set = NixSet()
+    set.add("script", to: .literal(task.script), taskOrigin)
+    if !(service.plainVariables + task.environment).contains(where: { $0.name.value.description == "PATH" }) {
+      let unitName = service.isFilesOnly ? nil : UnitOptions.place(of: service.unitFileName)?.name
+      let path = unitName.map { taskPath(of: service, unitName: $0) }
+      set.add("path", to: path ?? .literals(service.searchPrefixesOnNixOS), taskOrigin)
+    }
+    if task.trigger == .beforeRollout {
+      set.add("inputs", to: .list(inputs(of: task, of: service)), taskOrigin)
+    }
+    if task.isOneWay { set.add("oneWay", flag: true, taskOrigin) }
+    module.add("imagegen", "tasks", "\(service.name.value).\(task.name)", set: set, startsGroup: true)
+  }
+
+  /// Returns the texts whose change makes a migration due. Every update of nixpkgs changes every store path, so one is
+  /// used only for a program of another input, whose content nothing else identifies.
+  private func inputs(of task: ServiceTask, of service: Service) -> [NixExpression] {
+    let packages = service.programs.compactMap { program -> NixExpression? in
+      let names = ["\(service.name.value)", "\(program.name.value)"]
+      switch program.nix?.value.input {
+      case nil, "self": return nil
+      case "nixpkgs": return .reference("packages", names[0], names[1], "name")
+      default: return .reference("packages", names[0], names[1], "outPath")
+      }
+    }
+    return [.literal(service.inputDigest(of: task).description)] + packages
+  }
+
+  /// Makes NixOS's ssh client read the files that Debian's reads by itself.
+  private func includeSSHSettings(among files: [NodeServices.File], in module: inout NixSet) {
+    let settings = files.map(\.path).filter { SystemPath.isSSHClientSettings($0.value) }
+    guard let first = settings.first else { return }
+    let lines = settings.map { "Include \"\($0.value)\"" }.joined(separator: "\n")
+    // After another module's `Host` line, an `Include` would apply to that host alone.
+    module.add(
+      ["programs", "ssh", "extraConfig"], to: .apply(.reference("lib", "mkBefore"), [.literal(lines)]),
+      first.origin, startsGroup: true)
+  }
+
   /// On NixOS, a unit's PATH does not have the system's programs. They come after all that modules add, `mkAfter` included, and
   /// as plain paths, so that a new package of the node restarts nothing.
   private func path(of service: Service, on node: Node) -> NixExpression {
@@ -109,7 +154,7 @@ struct ServiceModule {
     return own.isEmpty ? system : .apply(.reference("lib", "mkMerge"), [.list([.list(own), system])])
   }
 
-  /// The `path` of a scheduled task. An existing unit lacks the system's programs, and may have no options at all.
+  /// The `path` of a task. An existing unit lacks the system's programs, and may have no options at all.
   private func taskPath(of service: Service, unitName: String) -> NixExpression {
     let keys = ["systemd", "services", unitName, "path"].map(NixKey.literal)
     guard !service.isGenerated else { return .select(.name("config"), keys, fallback: nil) }

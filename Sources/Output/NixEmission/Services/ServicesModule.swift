@@ -14,6 +14,7 @@ struct ServicesModule {
   private let all: NodeServices
   private let steps: [UInt8]?
   let hasSteps: Bool
+  private let restore: RestoreOptions?
   private let shared: SharedServices
   private var modules: [ServiceModule] = []
   private(set) var values: NodeValues
@@ -29,6 +30,7 @@ struct ServicesModule {
   ) {
     all = NodeServices(node, contents: contents, &report)
     self.shared = shared
+    restore = RestoreOptions(all, units: units)
     steps = TargetPath(NodeUnits.firstBootFile).flatMap { contents[$0] }
     hasSteps = node.firstBoot.isEnabled.value && units.map(\.name).contains(where: all.steps.contains)
     values = roster.values(of: node)
@@ -92,6 +94,7 @@ struct ServicesModule {
     }
     module.add("imagegen", "existingUnits", list: node.services.compactMap(\.existingUnit))
     module.add("imagegen", "existingUsers", list: all.existingUsers)
+    if let restore { module.add("imagegen", "restore", set: restore.options) }
     for account in node.accounts where !node.services.contains(where: { $0.user == account.name.value }) {
       all.add(account, to: &module)
     }

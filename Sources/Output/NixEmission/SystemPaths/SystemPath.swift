@@ -1,3 +1,5 @@
+internal import FleetModel
+
 /// A path at which a service's file works on Debian, but not on NixOS.
 public struct SystemPath: Sendable {
   public enum Kind: Sendable {
@@ -150,4 +152,11 @@ public struct SystemPath: Sendable {
     "services.unbound.settings": ["/etc/unbound/unbound.conf.d"],
     "virtualisation.docker.daemon.settings": ["/etc/docker/daemon.json"],
   ]
+}
+
+extension SystemPath {
+  /// Returns whether Debian's ssh client reads the file. On NixOS, the module of its service includes it.
+  static func isSSHClientSettings(_ path: TargetPath) -> Bool {
+    path.parent?.description == "/etc/ssh/ssh_config.d" && path.lastComponent.hasSuffix(".conf")
+  }
 }

@@ -26,6 +26,7 @@ struct SystemPathCheck {
     let file = path.value.description
     // FL072 has refused a reserved path already.
     guard let systemPath = SystemPath.containing(file), systemPath.kind != .reserved else { return nil }
+    guard !SystemPath.isSSHClientSettings(path.value) else { return nil }
     let help = systemPath.advice
     let (span, nodeName) = (path.span ?? service.name.span, node.name.value.description)
     if systemPath.kind == .generated {

@@ -39,6 +39,7 @@ extension BuildCommand {
       let markInstalled = OfferedCommand(.bootInstalled, [node, "--to", suggestedPXEDirectory])
       lines.append("then, if you have published the node: `\(markInstalled)` sends it to its disk")
     }
+    if command.leavesHold { lines.append("then " + RestoreHold.nextStep(for: node)) }
     if outcome.installCommands.count > 1 {
       lines.append("note: `\(imagegen: .build, "\(fleet.name.value)/NODE")` prints this for another node")
     }
