@@ -92,7 +92,7 @@ public struct NodeAnswer: Hashable, Sendable {
     let status: NodeStatus? =
       NodeStatus(
         nixos: values, kept: lists["nixos.kept"] ?? [], directories: lists["nixos.directory"] ?? [],
-        lease: report?.lease)
+        heldNames: lists["nixos.held"] ?? [], lease: report?.lease)
       ?? report.map { NodeStatus($0, drift: drift, unattested: unattested) }
     self.status = status
     self.isBorrowed = isBorrowed

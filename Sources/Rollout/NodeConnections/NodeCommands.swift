@@ -30,14 +30,17 @@ extension NodeShell {
   /// - Parameters:
   ///   - variables: `NAME=VALUE`.
   ///   - isApart: Whether it gets a mount namespace of its own.
+  ///   - showsNixOSSystem: Whether `variables` has `--view` with a NixOS system.
   public func runTask(
     _ name: String, script: String, arguments: [String], variables: [String], directory: String,
     user: String?,
-    seconds: Int, isApart: Bool = false, scope: String? = nil, relaying relay: Relay, on host: RemoteHost
+    seconds: Int, isApart: Bool = false, showsNixOSSystem: Bool = false, scope: String? = nil,
+    relaying relay: Relay, on host: RemoteHost
   ) async throws(ConnectionFailure) -> HostProgram.Result {
     let words = [name, script, directory, user ?? "", "\(seconds)"] + variables + ["--"] + arguments
     guard !isApart else {
-      let text: String = Self.setting(words) + "\n" + Resource.runTask
+      let text: String =
+        Self.setting(words) + "\n" + (showsNixOSSystem ? Self.nixosViewScript : "") + Resource.runTask
       let launcher: String = scope.map { "systemd-run --quiet --collect --scope --unit=\($0) " } ?? ""
       return try await run(
         Self.apart(through: launcher), [text], relaying: relay, on: host, seconds: seconds + 30)

@@ -12,8 +12,9 @@ public struct NodeRefusal: Hashable, Sendable {
   public private(set) var subject: String?
 
   /// A rule that the rollout checks for the node.
-  public init(_ rule: NodeRule, _ message: String, help: String) {
-    (self.rule, text, nodeHelp) = (rule, "\(rule.rawValue): \(message)", help)
+  public init(_ rule: NodeRule, _ message: String, subject: String? = nil, help: String? = nil) {
+    (self.rule, self.subject, nodeHelp) = (rule, subject, help)
+    text = [rule.rawValue, subject, message].compactMap(\.self).joined(separator: ": ")
   }
 
   init(_ line: LogLine) {

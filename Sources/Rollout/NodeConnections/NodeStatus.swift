@@ -35,6 +35,10 @@ public struct NodeStatus: Hashable, Sendable {
   public private(set) var isOnTrial = false
   /// The system of its last trial boot, if that came up.
   public private(set) var triedSystem: String?
+  /// Whether it is a newly installed NixOS that waits for `--restore` or `--start-empty`.
+  public private(set) var isHeld: Bool = false
+  /// The units of `services` that wait for that.
+  public private(set) var heldUnits: [String] = []
   /// Existing units that run, and fail a check which no rollout may ever have seen them pass.
   public private(set) var doubted: [String] = []
   /// Services of the active release.
@@ -64,6 +68,8 @@ public struct NodeStatus: Hashable, Sendable {
   /// The installer's last run.
   public private(set) var lastRun: InstallerStatus.Run?
 
+  private static let holdReason: String = "it waits for `deploy --restore` or `deploy --start-empty`"
+
   /// - Parameter drift: `nil` if no release is installed.
   init(_ status: InstallerStatus, drift: DriftStatement?, unattested: String? = nil) {
     release = status.active.map {
@@ -86,9 +92,12 @@ public struct NodeStatus: Hashable, Sendable {
 
   /// Reads the lines of a NixOS node; `nil` for other nodes.
   ///
-  /// - Parameter lease: By its installer, if it has one.
+  /// - Parameters:
+  ///   - heldNames: The units and templates that wait for their data, without their suffixes.
+  ///   - lease: By its installer, if it has one.
   init?(
-    nixos values: [String: String], kept: [String], directories: [String] = [], lease: InstallerStatus.Lease?
+    nixos values: [String: String], kept: [String], directories: [String] = [], heldNames: [String] = [],
+    lease: InstallerStatus.Lease?
   ) {
     guard let system = values["nixos"] else { return nil }
     let holder = values["nixos.lease"]?.split(separator: " ").map(String.init) ?? []
@@ -108,19 +117,23 @@ public struct NodeStatus: Hashable, Sendable {
     isBootDefault = values["nixos.default"] == system
     unconfirmed = values["nixos.unconfirmed"].map { max(0, Int($0) ?? 0) }
     (isOnTrial, triedSystem) = (values["nixos.trial"] != nil, values["nixos.tried"])
+    isHeld = values["nixos.hold"] != nil
     for (key, value) in values.filter({ $0.key.hasPrefix("unit.") }).sorted(by: <) {
       // The status of `ready` in nixos-health.sh, and what it printed.
       let (unit, isReady) = (String(key.dropFirst(5)), value.first == "0")
+      let isWaiting = !isReady && heldNames.contains { unit.hasPrefix($0.hasSuffix("@") ? $0 : $0 + ".") }
+      let reason = isWaiting ? Self.holdReason : String(value.dropFirst(2))
       services.append(
-        InstallerStatus.Service(
-          unit: unit, isLive: isReady, isReady: isReady, reason: isReady ? nil : String(value.dropFirst(2))))
+        InstallerStatus.Service(unit: unit, isLive: isReady, isReady: isReady, reason: isReady ? nil : reason)
+      )
+      if isWaiting { heldUnits.append(unit) }
       if value.first == "2" { doubted.append(unit) }
     }
   }
 
   /// Whether installing the active release again would change nothing.
   public var isSettled: Bool {
-    unconfirmed == nil && isBootDefault && !isInterrupted && idle.isEmpty && differences.isEmpty
+    unconfirmed == nil && isBootDefault && !isHeld && !isInterrupted && idle.isEmpty && differences.isEmpty
       && unattested == nil
   }
 

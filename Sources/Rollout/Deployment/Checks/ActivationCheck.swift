@@ -34,7 +34,7 @@ struct ActivationCheck {
         ActivationRules.missingUnit, message: "would run a system without \(preview.missingUnits.abridged())",
         help: "correct `existing-unit`, or enable the service in the node's NixOS configuration")
     }
-    guard !step.isTrialBoot else { return Report() }
+    guard !step.isTrialBoot else { return trialBootFindings(of: step) }
     guard preview.inhibitors.isEmpty else {
       return node.finding(
         ActivationRules.inhibited, message: "cannot switch while it runs: \(preview.inhibitors.abridged())",
@@ -46,6 +46,19 @@ struct ActivationCheck {
       help: "fix the cause; if a check asks for a reboot, use --reboot always", node: node.name.description)
     finding.quotation = preview.said.map(terminalSafe)
     return Report(finding)
+  }
+
+  /// Reports a migration or a restore that must run between the starts of two units, which only a switch can arrange.
+  /// The hold of a new installation outlasts the boot.
+  private func trialBootFindings(of step: DeploymentStep) -> Report {
+    let task = plan.tasks.first {
+      $0.node.name == step.node.name && $0.usesStagedRelease && $0.awaitedUnits != nil
+    }
+    guard let task, !step.isHeld else { return Report() }
+    return step.node.finding(
+      RolloutRules.unsupported, message: "would boot its services before task \(task.task.name) has run",
+      help: "run `\(suggestions.removingOption("reboot").retry)`; if the system needs a reboot, "
+        + "deploy that change in a release of its own first")
   }
 
   /// Reports an existing unit that runs but fails its health check. It is an error if a group may need the

@@ -28,14 +28,14 @@ struct DistributionCheck {
   /// Reports a rollback to a release that predates a one-way task, or that admits a removed login key.
   private func rollbackFindings(of step: DeploymentStep) -> Report {
     var report = Report()
-    guard let target = step.rollbackTarget, let details = target.details else { return report }
-    if let task = details.oneWayTasks.first {
+    guard let target = step.rollbackTarget else { return report }
+    if let task = (target.details?.oneWayTasks ?? step.systemPreview?.oneWayTasks)?.first {
       let cause = "the one-way task \(task) has run since \(target.release.version)"
       report.merge(
         rollbackError(
           for: step, rule: .oneWay, cause: cause, waiverCondition: "the earlier one works with today's data"))
     }
-    if let login = details.plan.granted.first {
+    if let login = target.details?.plan.granted.first {
       let cause = "\(target.release.version) admits a removed key as \(terminalSafe(login))"
       report.merge(
         rollbackError(for: step, rule: .formerKey, cause: cause, waiverCondition: "the key may log in again"))

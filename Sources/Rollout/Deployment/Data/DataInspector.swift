@@ -30,6 +30,29 @@ struct DataInspector: Sendable {
       fleet.nodes, snapshot: fullSnapshot, soughtPaths: Set(changes.gained.map(\.path)))
   }
 
+  /// Asks the NixOS nodes that get a release which of their restorable data they have.
+  ///
+  /// - Returns: The answers, and the reason for each node that cannot tell.
+  func fetchRestorableData() async -> (states: [Name: RestorableDataState], errors: [Name: String]) {
+    let nodes = fleet.nodes.filter { node in
+      guard let step = steps[node.name], step.action == .install, step.answer?.status != nil else {
+        return false
+      }
+      let hasData = node.profile.services.contains { $0.hasData || $0.restoreTask != nil }
+      return node.system.isWholeSystem && node.profile.ownConfiguration == nil && hasData
+    }
+    let answers = await nodes.mapConcurrently { node -> (state: RestorableDataState?, error: String) in
+      do throws(ConnectionFailure) {
+        let names = NixOSData.restorableNames(on: node.profile)
+        let (state, outcome) = try await fleet.shell.fetchDataState(of: names, onNixOS: node.host)
+        return (state, "cannot read its data: \(outcome.message)")
+      } catch {
+        return (nil, error.message)
+      }
+    }
+    return (answers.compactMapValues(\.state), answers.filter { $0.value.state == nil }.mapValues(\.error))
+  }
+
   /// Asks the nodes concurrently what is in the data directories that they gain or lose, and in those of `soughtPaths`
   /// that their profiles do not use.
   private func inspectNodes(_ nodes: [FleetNode], snapshot: FleetSnapshot, soughtPaths: Set<String>) async
@@ -65,7 +88,7 @@ struct DataInspector: Sendable {
     guard let reportedPaths else {
       return DataChanges(inspectionErrors: [node.name: "does not name its data directories"])
     }
-    let active = Set(reportedPaths.filter(DataPath.isForData))
+    let active = Set(reportedPaths.filter(DataPath.isForData) + moduleDirectories(of: node, answer: answer))
     let (gained, lost) = changedDirectories(of: node, active: active, in: step, soughtPaths: soughtPaths)
     let (contents, outcome) = try await fleet.shell.contents(of: gained + lost, on: node.host)
     guard let contents else {
@@ -79,6 +102,14 @@ struct DataInspector: Sendable {
       leftBehind: directories.suffix(lost.count).filter { !$0.content.isEmpty })
   }
 
+  /// Returns the data directories of the NixOS modules that a node runs already. Their units need not name them.
+  private func moduleDirectories(of node: FleetNode, answer: NodeAnswer) -> [String] {
+    guard node.system.isWholeSystem else { return [] }
+    let installedUnits = answer.status?.services.map(\.unit) ?? []
+    return node.profile.services.filter { $0.existingUnit != nil && installedUnits.contains($0.unit) }
+      .flatMap(\.dataDirectories)
+  }
+
   /// Returns the data directories that a step adds to those of the active release, and the ones that it
   /// drops.
   ///
@@ -88,7 +119,8 @@ struct DataInspector: Sendable {
     of node: FleetNode, active: Set<String>, in step: DeploymentStep?, soughtPaths: Set<String>
   ) -> (gained: [String], lost: [String]) {
     if let step, let target = step.rollbackTarget {
-      guard let kept = target.details?.directories ?? step.systemPreview?.directories else { return ([], []) }
+      guard var kept = target.details?.directories ?? step.systemPreview?.directories else { return ([], []) }
+      if let answer = step.answer { kept += moduleDirectories(of: node, answer: answer) }
       return (
         Set(kept.filter(DataPath.isForData)).subtracting(active).sorted(), active.subtracting(kept).sorted()
       )

@@ -14,13 +14,14 @@ struct PlannedRestore: Sendable {
 
   /// Returns the restore tasks for the data that a step's node lacks.
   ///
-  /// A task that only fills directories runs before the switch, so that a failure leaves no unit behind.
+  /// A task that only fills directories runs before the switch, so that a failure leaves no unit behind. On NixOS, only
+  /// the switch creates the accounts that get the files, and a failure returns to the previous system.
   static func tasks(of step: DeploymentStep) -> [PlannedTask] {
     let node = step.node
     var plannedTasks: [PlannedTask] = []
     var awaitedUnits: Set<String> = []
     for scope in node.profile.restoreScopes {
-      let missingData = scope.data.map(\.name).filter { step.effect?.lackingData.contains($0) ?? true }
+      let missingData = scope.data.map(\.name).filter { step.lackingData?.contains($0) ?? true }
       let serviceTasks = node.services.filter { $0.name == scope.service }.flatMap(\.tasks)
       guard !missingData.isEmpty, let task = serviceTasks.first(where: { $0.declaration.trigger == .restore })
       else { continue }
@@ -28,7 +29,7 @@ struct PlannedRestore: Sendable {
       plannedTasks.append(
         PlannedTask(
           task: task, node: node,
-          timing: awaitedUnits.isEmpty
+          timing: awaitedUnits.isEmpty && !node.system.isWholeSystem
             ? .before([node.name]) : .duringSwitch(afterUnits: awaitedUnits.sorted()),
           restore: PlannedRestore(scope: scope, missingData: missingData)))
     }
@@ -52,8 +53,8 @@ struct PlannedRestore: Sendable {
   func run(_ task: NodeTask, release: String?, on node: FleetNode, context: ExecutionContext)
     async throws(ConnectionFailure) -> Report
   {
-    let (pendingData, beginOutcome) = try await context.shell.beginRestore(
-      of: missingData, run: context.runName.text, on: node.host)
+    let (pendingData, beginOutcome) = try await node.driver.beginRestore(
+      of: missingData, on: node, context: context)
     for warning in beginOutcome.warnings { context.log(warning, on: node) }
     guard beginOutcome.isDone, !pendingData.isEmpty else {
       return context.findings(for: beginOutcome, on: node, message: "cannot begin the restore")
@@ -72,8 +73,7 @@ struct PlannedRestore: Sendable {
       arguments: restoredDirectories, on: node)
     guard !taskReport.hasErrors else { return taskReport }
 
-    let finishOutcome = try await context.shell.finishRestore(
-      of: pendingData, run: context.runName.text, on: node.host)
+    let finishOutcome = try await node.driver.finishRestore(of: pendingData, on: node, context: context)
     if finishOutcome.isDone { context.log("has restored \(pendingData.abridged())", on: node) }
     return context.findings(for: finishOutcome, on: node, message: "cannot finish the restore")
   }

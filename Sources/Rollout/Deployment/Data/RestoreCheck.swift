@@ -11,7 +11,25 @@ struct RestoreCheck {
   let plan: DeploymentPlan
   let suggestions: CommandSuggestions
 
-  var report: Report { plan.options.dataChoice == .restore ? restoreFindings : unrestoredFileWarnings }
+  var report: Report {
+    var report = nixosFindings
+    report.merge(plan.options.dataChoice == .restore ? restoreFindings : unrestoredFileWarnings)
+    return report
+  }
+
+  /// The errors of NixOS nodes that lack their data, in the words of the installer on other systems.
+  private var nixosFindings: Report {
+    var report = Report()
+    for step in plan.orderedSteps {
+      for error in step.nixosData?.refusals ?? [] {
+        report.merge(
+          step.node.finding(
+            RolloutRules.refused, message: "refuses the release: \(error.text)",
+            help: error.help(using: suggestions)))
+      }
+    }
+    return report
+  }
 
   /// The warnings about new nodes that start with existing files instead of a backup.
   ///
@@ -65,7 +83,8 @@ struct RestoreCheck {
 
   /// Warns if a node restores nothing because it has its data, unless its installer has already reported that.
   private func skippedRestoreFindings(for node: FleetNode) -> Report {
-    let installerErrors = plan.steps[node.name]?.bundlePreview?.refusals ?? []
+    let step = plan.steps[node.name]
+    let installerErrors = step?.bundlePreview?.refusals ?? step?.nixosData?.refusals ?? []
     guard plan.restoredData(on: node.name).isEmpty, plan.snapshot?[node.name] != nil,
       !installerErrors.contains(where: { $0.rule == .occupiedData })
     else { return Report() }

@@ -48,9 +48,11 @@ struct NodeActivation: NodeOperation {
 
   /// Waits until the units are ready, which may depend on other nodes. Returns `false` after a timeout.
   private func waitUntilReady(_ units: [String]) async -> Bool {
-    await Deadline(seconds: context.options.confirmationTimeout(for: node)).poll(isEager: true) {
+    // A NixOS node describes only the services that the query names.
+    let query = node.system.isDescribedByScripts ? node.fullQuery : node.shortQuery
+    return await Deadline(seconds: context.options.confirmationTimeout(for: node)).poll(isEager: true) {
       () -> Bool? in
-      let status = try? await shell.ask(node.host, node.shortQuery).status
+      let status = try? await shell.ask(node.host, query).status
       return status?.broken.contains(where: units.contains) == false ? true : nil
     } ?? false
   }
@@ -67,9 +69,10 @@ struct NodeActivation: NodeOperation {
     return nil
   }
 
-  /// Has the installer start these units, or all remaining ones if there are none. Returns `nil` if that succeeds.
+  /// Has the node start these units, or all remaining ones if there are none. Returns `nil` if that succeeds.
   private func continueSwitch(limitedTo units: [String]) async -> ReleaseFailure? {
-    let command = NodeCommand.begin(installer: ["recover"] + units.flatMap { ["--only", $0] })
+    let command = update.updater.makeContinueCommand(
+      starting: units, confirmWithin: update.confirmationWindow)
     guard (try? await shell.run(command, on: node.host))?.isDone == true,
       let state = await awaitSwitchEnd()?.state
     else {

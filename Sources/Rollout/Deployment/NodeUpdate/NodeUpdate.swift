@@ -36,7 +36,7 @@ final class NodeUpdate: Sendable {
       step: step, secretsArchive: secretDelivery.archive,
       allowsMajorityLoss: wave.kind == .repair || !wave.interrupts.isEmpty || hasGrowingGroup
         || hasUntouchedGroup,
-      context: context,
+      context: context, tasks: plan.tasks.filter { $0.node.name == step.node.name },
       firstStageUnits: switchTasks.first?.awaitedUnits ?? [], unitsToStartFirst: unitOrder.starting,
       unitsToReloadFirst: unitOrder.reloading)
     updater = step.node.driver.makeUpdater(for: request)

@@ -72,6 +72,7 @@ extension DeploymentPlan {
           : "uses the data that is in \(directory.path), \(directory.lastWriteDescription)"
       }
       notes += step.directoriesLeavingBackup.map { "\($0) leaves the backup" }
+      notes += step.nixosData?.directoriesToSetAside.map { "moves the files in \($0) aside" } ?? []
       notes += emptyData(of: step).map { "\($0) starts empty" }
       return notes + restored.map { "restores \($0)" }
     }
@@ -79,7 +80,7 @@ extension DeploymentPlan {
 
   /// Returns the directories and databases that start empty on the step's node.
   func emptyData(of step: DeploymentStep) -> [String] {
-    Set(dataChanges.emptyGainedPaths(on: step.node.name) + (step.effect?.lackingData ?? []))
+    Set(dataChanges.emptyGainedPaths(on: step.node.name) + (step.lackingData ?? []))
       .subtracting(restoredData(on: step.node.name)).sorted()
   }
 

@@ -37,10 +37,15 @@ struct ActionSelector {
   private var runsBuiltRelease: Bool { node.release?.isActive(in: status) == true }
   private var isDeployed: Bool { status?.release != nil && answer?.isRemoved == false }
 
+  /// Whether `--restore` may have work on a NixOS node. Only a later stage of planning finds out which data it lacks.
+  private var mayRestoreSystem: Bool {
+    options.dataChoice == .restore && RestoreHold(of: node.profile) != nil
+  }
+
   private var releaseAction: DeploymentStep.Action? {
     guard runsBuiltRelease, status?.isSettled == true, answer?.isRemoved == false,
       answer?.isBorrowed == false,
-      options.overwrittenLinePrefixes(for: node).isEmpty, !isAwaited
+      options.overwrittenLinePrefixes(for: node).isEmpty, !isAwaited, !mayRestoreSystem
     else { return .install }
     return changedSecrets.isEmpty ? nil : .secrets
   }

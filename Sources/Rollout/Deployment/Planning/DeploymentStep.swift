@@ -37,6 +37,8 @@ struct DeploymentStep: PlannedChange, Sendable {
   private var dependentUnits: [String] = []
   /// The new data directories into which the operator has already copied the data of an old one.
   var copiedDataDirectories: [String] = []
+  /// What a NixOS node lacks of its data. It is `nil` until the node has been asked.
+  var nixosData: NixOSData?
   private let rebootPolicy: DeploymentOptions.RebootPolicy
 
   /// Creates the step that takes a node to the goal. Returns `nil` if the node needs no change.
@@ -130,6 +132,9 @@ struct DeploymentStep: PlannedChange, Sendable {
 
   /// The changes that the release or the rollback makes, according to the node.
   var effect: ReleasePlan? { bundlePreview?.plan ?? rollbackTarget?.details?.plan }
+
+  /// The directories and databases that the node lacks, or `nil` if that is unknown.
+  var lackingData: [String]? { effect?.lackingData ?? nixosData?.missing }
 
   /// The changes to units when the node switches to its next NixOS system. It is `nil` for a trial boot.
   var activation: SystemPreview.Activation? { isTrialBoot ? nil : systemPreview?.activation }

@@ -80,7 +80,13 @@ struct FactGatherer {
   mutating func gatherDataChanges() async {
     if facts.isTrusted, let snapshot = facts.extendedSnapshot {
       let inspector = DataInspector(fleet: fleet, steps: facts.steps)
-      let changes = await inspector.findChanges(snapshot: snapshot, searchesFleet: options.goal == .release)
+      var changes = await inspector.findChanges(snapshot: snapshot, searchesFleet: options.goal == .release)
+      let restorableData = await inspector.fetchRestorableData()
+      changes.inspectionErrors.merge(restorableData.errors) { first, _ in first }
+      for (name, state) in restorableData.states {
+        let data = facts.steps[name].map { NixOSData(state, of: $0.node.profile, options: options) }
+        facts.steps[name]?.nixosData = data
+      }
       for directory in changes.copies {
         facts.steps[directory.node]?.copiedDataDirectories.append(directory.path)
       }

@@ -29,7 +29,7 @@ struct PlannedTask: Sendable {
   ///
   /// Any other task must run beside its running service, which a container's task does only if it has no view
   /// of the staged release.
-  var usesStagedRelease: Bool { task.declaration.trigger == .beforeRollout || restore != nil }
+  var usesStagedRelease: Bool { task.declaration.usesNextRelease }
 
   /// Returns whether the task must run before a node of the wave changes.
   fileprivate func isDue(before wave: RolloutPlan.Wave) -> Bool {

@@ -62,7 +62,7 @@ struct TaskScheduler {
     let restoredNodes = Set(restoreTasks.map(\.node.name))
     return installSteps.flatMap { step in
       // A backup may be older than the last migration.
-      let isRestored = restoredNodes.contains(step.node.name)
+      let isRestored = restoredNodes.contains(step.node.name) || step.isHeld
       return declaredInitialTasks(of: step.node).filter {
         seenNames.insert($0.task.name).inserted || isRestored
       }
@@ -76,6 +76,9 @@ struct TaskScheduler {
     for node in plan.nodes {
       let status = plan.snapshot?[node.name]?.status
       guard status?.release != nil, status?.unconfirmed == nil else { continue }
+      // An installation starts a NixOS system without running its tasks, and gives it no sequence number.
+      guard status?.release?.sequence != nil, status?.isHeld == false else { continue }
+      names.formUnion(plan.steps[node.name]?.systemPreview?.unchangedTasks ?? [])
       let writtenPaths = plan.steps[node.name]?.effect.map { $0.added + $0.changed }
       for initial in declaredInitialTasks(of: node) {
         let isUnchanged =
@@ -128,7 +131,8 @@ struct TaskScheduler {
   /// Returns the services of a node that a service requires, and that the node does not run yet.
   private func newRequirements(of service: FleetNode.Service, on node: FleetNode) -> [FleetNode.Service] {
     guard let answer = plan.steps[node.name]?.answer else { return [] }
-    let runningUnits = (answer.status?.services.map(\.unit) ?? []) + answer.unmanagedUnits
+    let runningUnits = Set((answer.status?.services.map(\.unit) ?? []) + answer.unmanagedUnits)
+      .subtracting(answer.status?.heldUnits ?? [])
     return node.requirements(of: service).filter { !$0.units.allSatisfy(runningUnits.contains) }
   }
 
@@ -180,12 +184,13 @@ struct TaskScheduler {
   private func plannedTask(forInitial initialTask: InitialTask) -> PlannedTask {
     let node = initialTask.node
     let service = initialTask.service
+    let followsRestore = restoreTasks.contains { $0.node.name == node.name && $0.awaitedUnits != nil }
     let needsEarlyServices =
-      !newRequirements(of: service, on: node).isEmpty || !unitsNeededForRestore(on: node).isEmpty
+      !newRequirements(of: service, on: node).isEmpty || followsRestore
       || requirementsWithNewSecrets(of: service, on: node).contains {
         servicesReceivingSecrets.contains($0.name)
       }
-    if needsEarlyServices {
+    if needsEarlyServices || plan.steps[node.name]?.needsSwitch(beforeMigrating: service) == true {
       return PlannedTask(task: initialTask.task, node: node, timing: timingDuringSwitch(of: node))
     }
     let remainingNodes = installSteps.map(\.node).drop { $0.name != node.name }

@@ -60,6 +60,18 @@ struct BundleDriver: ReleaseDriver {
     return try? await shell.preview(query, on: step.node.host)
   }
 
+  func beginRestore(of names: [String], on node: FleetNode, context: ExecutionContext)
+    async throws(ConnectionFailure) -> (waiting: [String], outcome: NodeShell.Outcome)
+  {
+    try await context.shell.beginRestore(of: names, run: context.runName.text, on: node.host)
+  }
+
+  func finishRestore(of names: [String], on node: FleetNode, context: ExecutionContext)
+    async throws(ConnectionFailure) -> NodeShell.Outcome
+  {
+    try await context.shell.finishRestore(of: names, run: context.runName.text, on: node.host)
+  }
+
   func makeUpdater(for request: UpdateRequest) -> any NodeUpdater {
     BundleUpdater(request: request)
   }

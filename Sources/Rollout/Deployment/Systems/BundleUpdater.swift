@@ -78,6 +78,10 @@ struct BundleUpdater: NodeUpdater {
     }
   }
 
+  func makeContinueCommand(starting units: [String], confirmWithin seconds: Int) -> NodeCommand {
+    .begin(installer: ["recover"] + units.flatMap { ["--only", $0] })
+  }
+
   /// Has the installer wait until all services are ready and have stayed so.
   func waitUntilHealthy(_ wait: HealthWait) async throws(ConnectionFailure) -> Outcome {
     try await shell.health(wait, isNew: step.action == .install, on: host)

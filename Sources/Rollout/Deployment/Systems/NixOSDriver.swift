@@ -2,6 +2,7 @@ internal import Diagnostics
 internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
+internal import NodeUnits
 internal import RolloutPlanning
 
 /// Deploys NixOS systems, which Nix builds from the fleet's flake.
@@ -32,6 +33,27 @@ struct NixOSDriver: ReleaseDriver {
   func fetchPreview(
     of step: DeploymentStep, options: DeploymentOptions, prerequisites: NodePrerequisites?, shell: NodeShell
   ) -> NodePreview? { nil }
+
+  /// Also stops the services of these directories, which may run if a directory was lost under them.
+  func beginRestore(of names: [String], on node: FleetNode, context: ExecutionContext)
+    async throws(ConnectionFailure) -> (waiting: [String], outcome: NodeShell.Outcome)
+  {
+    let owners = node.profile.owners(ofDirectories: names)
+    let units = node.services.filter { owners.contains($0.name) && !$0.profile.isSSHServer }
+      .flatMap { $0.profile.socketUnits + $0.units }
+    return try await context.shell.beginRestore(of: names, stopping: units, onNixOS: node.host)
+  }
+
+  func finishRestore(of names: [String], on node: FleetNode, context: ExecutionContext)
+    async throws(ConnectionFailure) -> NodeShell.Outcome
+  {
+    let owners = names.compactMap { name in
+      node.profile.services.first { $0.dataDirectories.contains(name) }.map { service in
+        DirectoryOwner(directory: name, user: service.user?.description, unit: service.startedUnits.first)
+      }
+    }
+    return try await context.shell.finishRestore(of: names, owners: owners, onNixOS: node.host)
+  }
 
   func makeUpdater(for request: UpdateRequest) -> any NodeUpdater {
     NixOSUpdater(request: request)

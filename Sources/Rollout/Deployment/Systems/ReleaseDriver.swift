@@ -20,6 +20,12 @@ protocol ReleaseDriver: Sendable {
   func fetchPreview(
     of step: DeploymentStep, options: DeploymentOptions, prerequisites: NodePrerequisites?, shell: NodeShell
   ) async -> NodePreview?
+  /// Makes room for a restore of these directories and databases. Returns those that still wait for one.
+  func beginRestore(of names: [String], on node: FleetNode, context: ExecutionContext)
+    async throws(ConnectionFailure) -> (waiting: [String], outcome: NodeShell.Outcome)
+  /// Gives the restored data to its services, and records that the node has it.
+  func finishRestore(of names: [String], on node: FleetNode, context: ExecutionContext)
+    async throws(ConnectionFailure) -> NodeShell.Outcome
   /// Returns the updater that sends the commands of a step to the node.
   func makeUpdater(for request: UpdateRequest) -> any NodeUpdater
 }

@@ -26,6 +26,8 @@ public struct NodeTask: Sendable {
   private let dataPathArguments: [String]
   /// The shell commands that resolve links to data directories before the script runs.
   private let scriptPrelude: String
+  /// Whether a release is a NixOS system, which has the task's script and its PATH.
+  private let isOnNixOS: Bool
   /// The launcher of the service's container, which gives the task its user, files and plain variables.
   private let launcher: ContainerLauncher?
   /// The command that runs in the container, without the task's arguments.
@@ -37,6 +39,7 @@ public struct NodeTask: Sendable {
   public init(_ task: ServiceTask, of service: Service, on system: any NodeSystem, usesState: Bool = true) {
     name = "\(service.name.value).\(task.name)"
     declaration = task
+    isOnNixOS = system.isWholeSystem
     scriptPrelude = usesState ? DataLinks.resolution(for: task, of: service) : ""
     dataPathArguments = service.dataPaths.flatMap { ["--writes", $0.value] }
     workingDirectory = service.workingDirectory?.value.description ?? "/"
@@ -172,7 +175,9 @@ public struct NodeTask: Sendable {
     setupArguments += invocation.readOnlyDirectories.flatMap { ["--read-only", $0] }
     setupArguments += environmentArguments + memberVariables
 
-    var script = scriptPrelude + declaration.script
+    let system = isOnNixOS ? invocation.release : nil
+    let sourceCommand = system.map { ". " + shellWord("\($0)/etc/imagegen/tasks/\(name).sh") }
+    var script = scriptPrelude + (sourceCommand ?? declaration.script)
     var scriptArguments = arguments
     if let launcher {
       let options = memberVariables.map { "--env=" + $0 } + (invocation.release == nil ? [] : ["--new"])
@@ -183,7 +188,7 @@ public struct NodeTask: Sendable {
       name, script: script, arguments: scriptArguments, variables: setupArguments,
       directory: workingDirectory, user: user,
       seconds: max(1, declaration.timeout.milliseconds / 1000),
-      isApart: needsMountNamespace || invocation.release != nil,
+      isApart: needsMountNamespace || invocation.release != nil, showsNixOSSystem: system != nil,
       scope: declaration.trigger == .restore ? BundleManifest.RestorableData.taskUnit : nil, relaying: relay,
       on: host)
   }

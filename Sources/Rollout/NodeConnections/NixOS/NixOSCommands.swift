@@ -1,3 +1,5 @@
+internal import Bundles
+internal import Encodings
 internal import Host
 internal import ScriptProbes
 
@@ -10,10 +12,18 @@ extension NodeShell {
     [
       Resource.blank, Resource.nixosSystem, Resource.nixosLease, ScriptProbe.script,
       Resource.pruneLinks, Resource.nixosActivation, Resource.nixosIdentity,
-      Resource.nixosSwitch, Resource.nixosBootLoader, Resource.nixosTrial, ScriptProbe.functions(checks),
+      Resource.nixosSwitch, Resource.nixosBootLoader, Resource.nixosTrial, stagedSecretsAssignment,
+      restoreAssignments, Resource.nixosData, Resource.nixosTasks, ScriptProbe.functions(checks),
       callingArguments,
     ].joined()
   }
+
+  /// The functions with which run-task.sh shows a task the next NixOS system.
+  static let nixosViewScript: String = stagedSecretsAssignment + Resource.pruneLinks + Resource.nixosView
+
+  private static let stagedSecretsAssignment: String = "staged_secrets=/run/imagegen-staged-secrets\n"
+  private static let restoreAssignments: String =
+    "restore_data_script=\(shellWord(Resource.restoreData)) restore_scope=\(BundleManifest.RestorableData.taskUnit)\n"
 
   /// Copies a system and everything it needs into the node's Nix store.
   public func copy(system: String, to host: RemoteHost) async throws(ConnectionFailure) -> Outcome {

@@ -54,6 +54,12 @@ public struct SystemPreview: Hashable, Sendable {
   public let hostIDChange: HostIDChange?
   public let efiPartitions: BootLoaderTargets
   public let bootDisks: BootLoaderTargets
+  /// The migrations that the running system has with the same script and programs, as `SERVICE.TASK`.
+  public let unchangedTasks: Set<String>
+  /// The one-way tasks that have run since the node last had the system.
+  public let oneWayTasks: [String]
+  /// The accounts that the node has before the switch.
+  public let accounts: Set<String>
 
   /// `nil` if the node does not have the system.
   init?(_ output: [UInt8]) {
@@ -69,6 +75,9 @@ public struct SystemPreview: Hashable, Sendable {
     hostIDChange = HostIDChange(answer)
     efiPartitions = BootLoaderTargets(efiPartitionsIn: answer)
     bootDisks = BootLoaderTargets(bootDisksIn: answer)
+    unchangedTasks = Set(lists["task.unchanged"] ?? [])
+    oneWayTasks = Set(lists["task.one-way"] ?? []).sorted()
+    accounts = Set(lists["account"] ?? [])
     addedUnits = Set(lists["adds"] ?? []).sorted()
     (bootsOnce, countsDown) = (values["boots"] != nil, values["counts"] != nil)
     // As NixOS does it: only what both systems name counts.

@@ -51,6 +51,7 @@ undo() {
   # The new system may lack a program, or have a broken one.
   PATH=$(cat "$state/previous")/sw/bin:$PATH
   place "$state/backup"
+  end_delays
   if ! reactivate "$(cat "$state/previous")"; then
     echo 'the previous system cannot be activated' >&2
     ! stays is_cut_off || reboot_back

@@ -61,6 +61,7 @@ describe() {
   describe_host_key
   describe_esps /run/current-system /run/current-system
   describe_lease
+  describe_hold
   describe_units "$@"
 }
 
@@ -109,6 +110,8 @@ preview() {
   { mounts /run/current-system | sort -u; mounts "$system" | sort -u; } | sort | uniq -u | sed -n 's/^\([^ ]\+\) .*/mounts \1/p'
   ! may_have_locked_disks || echo 'disks locked'
   preview_identity "$system"
+  preview_tasks "$system"
+  sed 's/:.*//; s/^/account /' /etc/passwd
   describe_esps /run/current-system "$system"
   describe_boot_disks "$system"
   # The dry run is silent about new units.

@@ -126,7 +126,8 @@ while :; do
     --link) [ -e "$3" ] || [ ! -e "$2" ] || (umask 022 && mkdir -p "${3%/*}/" && ln -sfn "$2" "$3"); shift 3 ;;
     --state) [ -e "$2" ] || make_state "$2" || exit; shift 2 ;;
     --view)
-      imagegen-install view "$2" && mkdir -p /run/credentials && mount -t tmpfs -o mode=755 none /run/credentials || exit
+      case $2 in /*) show_system "$2" ;; *) imagegen-install view "$2" ;; esac || exit
+      mkdir -p /run/credentials && mount -t tmpfs -o mode=755 none /run/credentials || exit
       shift 2
       ;;
     --read-only) [ ! -d "$2" ] || mount --bind -o ro "$2" "$2" || exit; shift 2 ;;

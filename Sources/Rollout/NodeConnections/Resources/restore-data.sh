@@ -1,0 +1,1 @@
+../../../Node/Installer/Resources/restore-data.sh
