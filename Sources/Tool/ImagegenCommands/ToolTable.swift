@@ -110,7 +110,7 @@ enum ToolTable {
       OptionSpec(
         "backup",
         help:
-          "write a service that saves and restores the nodes' data with restic; without --app, into the fleet in DIR or the only one"
+          "write a service that saves and restores the nodes' data with restic; without --app or --nixos, into the fleet in DIR or the only one"
       ),
       OptionSpec(
         "nixos",

@@ -8,14 +8,17 @@ enum BackupService {
   /// The entries of fleet.yaml. The address is a secret so that a lab never has the real one.
   static let secrets: [(String, String)] = [(repository, "{kind: given}"), (password, "{kind: password}")]
 
-  /// - Parameter databases: The services that are Debian's PostgreSQL.
-  static func file(databases: [String]) -> NewFleet.File {
+  /// - Parameters:
+  ///   - databases: The services that are the PostgreSQL of Debian or NixOS.
+  ///   - isOnlyForNixOS: Whether the packages get their names in nixpkgs. NixOS nodes also accept Debian's.
+  static func file(databases: [String], isOnlyForNixOS: Bool = false) -> NewFleet.File {
+    let packages = isOnlyForNixOS ? "restic, cacert, jq, sqlite" : "restic, ca-certificates, jq, sqlite3"
     let required: String = databases.map { $0 + ".ready" }.joined(separator: ", ")
     let text: String = """
       # Saves the data of its node every night. `imagegen deploy NODE --restore` brings it back to a new server.
       service: \(name)
-      packages: [restic, ca-certificates, jq, sqlite3]
-      # Debian's PostgreSQL on the same node is dumped. For a restore, it has to start first.
+      packages: [\(packages)]
+      # The system's PostgreSQL on the same node is dumped. For a restore, it has to start first.
       \(databases.isEmpty ? "# requires: [postgresql.ready]" : "requires: [\(required)]")
 
       credentials:
@@ -33,7 +36,7 @@ enum BackupService {
         KEEP: --keep-within 2d --keep-daily 7 --keep-weekly 5 --keep-monthly 12
         # Those of the directories that are neither saved nor restored:
         # SKIP: /var/lib/thumbnails /var/lib/queue
-        # Units that stop during the backup, such as every database server but Debian's PostgreSQL:
+        # Units that stop during the backup, such as every database server but that PostgreSQL:
         # STOP: db.service
         # The snapshot to restore, if not the latest:
         # SNAPSHOT: 4f2a9c81

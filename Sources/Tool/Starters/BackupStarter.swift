@@ -9,23 +9,29 @@ struct BackupStarter: FleetAddition {
   /// Those that have data, and can install restic.
   private(set) var nodes: [String] = []
   private var databases: Set<String> = []
+  private let isOnlyForNixOS: Bool
 
   init(_ context: FleetContext, _ all: [Node]) throws(CommandFailure) {
     self.context = context
     let fleet: Name = context.fleet.name.value
-    var hasApt: Bool = false
-    for node in all where node.target.hasApt {
-      hasApt = true
+    guard all.allSatisfy({ $0.ownConfiguration == nil }) else {
+      throw .refusal(
+        "--backup adds a timer to the nodes, and \(fleet) takes their systems from your own flake",
+        "use `services.restic.backups` in that flake")
+    }
+    let supportedNodes = all.filter { $0.target.hasApt || $0.target.isNixOS }
+    isOnlyForNixOS = supportedNodes.allSatisfy(\.target.isNixOS)
+    for node in supportedNodes {
       let own: [String] = node.services.filter { $0.isPostgreSQL && $0.hasData }.map(\.name.value.description)
       databases.formUnion(own)
       if node.services.contains(where: \.hasData) {
         nodes.append(node.name.value.description)
       }
     }
-    guard hasApt else {
+    guard !supportedNodes.isEmpty else {
       throw .refusal(
-        "--backup needs Debian or Ubuntu, and no node of \(fleet) runs one of them",
-        "use `services.restic.backups` in a module on NixOS")
+        "--backup needs Debian, Ubuntu or NixOS, and no node of \(fleet) runs one of them",
+        "write a service with a scheduled task, and one with `when: restore`")
     }
     guard !nodes.isEmpty else {
       throw .refusal(
@@ -34,7 +40,9 @@ struct BackupStarter: FleetAddition {
     }
   }
 
-  var file: NewFleet.File { BackupService.file(databases: databases.sorted()) }
+  var file: NewFleet.File {
+    BackupService.file(databases: databases.sorted(), isOnlyForNixOS: isOnlyForNixOS)
+  }
   var givenSecrets: [String] { [BackupService.repository] }
 
   var edits: [String] {

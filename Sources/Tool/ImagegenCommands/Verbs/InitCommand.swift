@@ -21,7 +21,8 @@ enum InitCommand {
     guard arguments.operands.count < 2, !arguments.operands.contains(where: HostOperand.isMeant) else {
       throw .usage("init takes one directory, and hosts only with --app", help: example)
     }
-    guard !arguments.flag("backup"), !arguments.flag("domain") else { return try runForAdditions(session) }
+    let addsBackup = arguments.flag("backup") && !arguments.flag("nixos")
+    guard !addsBackup, !arguments.flag("domain") else { return try runForAdditions(session) }
     guard !arguments.flag("vm") else { return try runForMachine(session) }
     guard arguments.flag("flake") else { return try runForStarter(session) }
     try arguments.refuse(["nixos"], in: "--flake")
@@ -33,7 +34,11 @@ enum InitCommand {
 
   private static func runForStarter(_ session: Session) throws(CommandFailure) -> ExitStatus {
     let new = try NewFleet(session.arguments.operands.first ?? session.profiles + "/starter")
-    let files = Starter.files(fleet: new.name, isNixOS: session.arguments.flag("nixos"))
+    let hasBackup = session.arguments.flag("backup")
+    let files =
+      hasBackup
+      ? NixOSBackupStarter.files(fleet: new.name)
+      : Starter.files(fleet: new.name, isNixOS: session.arguments.flag("nixos"))
     try new.write(files)
     tell(files, of: new, session)
     ignore(session)
@@ -49,6 +54,10 @@ enum InitCommand {
     session.tell(
       "next, run `imagegen check --profiles \(folder)` and `\(imagegen: .build, "--all", "--profiles", folder)`"
     )
+    if hasBackup {
+      let place = profilesOption(for: new.folder).map(shellWord)
+      NixOSBackupStarter.nextSteps(fleet: new.name, place: place).forEach(session.tell)
+    }
     return .done
   }
 
