@@ -80,3 +80,30 @@ class ServerCase(ProjectCase):
         """Returns the warnings and errors of a command, except that about the age of nixpkgs."""
         report = json.loads(self.type(f"imagegen {command} --format json 2>/dev/null", status))
         return [each for each in report["diagnostics"] if each["severity"] != "note" and each["code"] != "NX045"]
+
+
+class BackupCase(ServerCase):
+    def write_shop(self, version="0.6.0", services=(), module="", **settings):
+        """Writes the node `web` with an app, PostgreSQL and the service of `init --backup`. Returns what `init` says."""
+        self.write_fleet(version, secrets={"backup-repository": {"kind": "given"}, "backup-password": {"kind": "password"}}, **settings)
+        self.write_service("postgresql", **{"existing-unit": "postgresql.service"})
+        self.write_service("shop", state={"data": "1GiB"}, requires=["postgresql.ready"], **APP)
+        self.write_node("web", services=["postgresql", "shop"])
+        steps = self.type("imagegen init profiles/site --backup")
+        self.write_node("web", services=["backup", "postgresql", "shop", *services], module=f"services.postgresql.enable = true; {module}")
+        return steps
+
+    def write_debian_node(self):
+        self.write_service("wiki", program={"server": {"path": "/usr/bin/wiki"}}, command=[{"program": "server"}], state={"data": "1GiB"})
+        self.write("nodes/old.yaml", {"node": "old", **self.card("old"), "target": {"distribution": "debian", "version": "13"}, "services": ["wiki"]})
+
+    def write_starter(self):
+        """Replaces the fleet with that of `init --nixos --backup`, and returns what `init` says."""
+        steps = self.type("rm -r profiles/site; imagegen init profiles/site --nixos --backup")
+        self.write("fleet.yaml", (self.profiles / "fleet.yaml").read_text().replace("<YOUR_SSH_PUBLIC_KEY>", KEY))
+        return steps
+
+    def build(self):
+        if (self.profiles / "services/backup.yaml").exists():
+            self.type("echo /srv/backups | imagegen secrets set site/backup-repository")
+        return super().build()

@@ -129,6 +129,7 @@ let
         ++ map (target: "cd $out/etc/systemd/system; mkdir -p ${target}.requires; ln -s ../${name} ${target}.requires") unit.requiredBy or [ ]
       )
     )
+    ++ [ (config.system.systemBuilderCommands or "") ]
   );
 in
 {
