@@ -59,6 +59,7 @@ nav:
       - machines/rack.md
       - machines/install-debian.md
       - machines/nixos.md
+      - machines/nixos-data.md
       - machines/nixos-recipes.md
       - machines/nixos-own-flake.md
   - Apps:
