@@ -19,8 +19,7 @@ public struct RestoreHold: Sendable {
 
     let required = Set(scopes.flatMap(\.running))
     runningServices = node.services.filter { service in
-      let hasPeers = node.mode.value == .join && node.replicates(service)
-      let isNeeded = hasPeers || required.contains(service.name.value)
+      let isNeeded = node.getsDataFromPeers(service) || required.contains(service.name.value)
       return service.isSSHServer || isNeeded && !owners.contains(service.name.value)
     }
     let runningNames = Set(runningServices.map(\.name.value))

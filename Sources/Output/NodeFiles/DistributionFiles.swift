@@ -97,8 +97,10 @@ extension SystemFiles {
   }
 
   /// A digest of each such task and of its service's programs. A rollout runs the task if no node has this file yet.
+  /// A NixOS system gets its own from Nix, which also knows the programs of flake inputs.
   var stamps: [File] {
-    node.services.flatMap { service in
+    guard !node.target.isNixOS else { return [] }
+    return node.services.flatMap { service in
       service.tasks.filter { $0.trigger == .beforeRollout }.map { task in
         File(
           path: "/" + service.stamp(of: task), lines: [service.inputDigest(of: task).description],

@@ -2,7 +2,6 @@ internal import BundleEmission
 internal import Bundles
 internal import FleetModel
 internal import NodeConnections
-internal import NodeUnits
 
 /// Decides what a NixOS node lacks of its data, and applies `--restore` and `--start-empty`. On other systems, the installer
 /// does that.

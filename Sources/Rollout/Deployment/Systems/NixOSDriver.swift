@@ -2,7 +2,6 @@ internal import Diagnostics
 internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
-internal import NodeUnits
 internal import RolloutPlanning
 
 /// Deploys NixOS systems, which Nix builds from the fleet's flake.
