@@ -4,18 +4,20 @@
 : "${staged_secrets:?}"
 view_layers=/run/imagegen-view
 
-# shadow DIRECTORY: covers it with a directory in memory that has the same entries, and in which they can be replaced.
-shadow() {
-  [ "$(stat -L -c %d "$1")" != "$(stat -c %d $view_layers)" ] || return 0
+# cover DIRECTORY NAME: mounts a directory in memory on it, which has the same entries except for NAME.
+cover() {
   layer=$(mktemp -d -p $view_layers) && chmod --reference="$1" "$layer" && chown --reference="$1" "$layer" &&
-    find "$1/" -mindepth 1 -maxdepth 1 -type l -exec cp -P -t "$layer" {} + &&
+    find "$1/" -mindepth 1 -maxdepth 1 -type l -exec cp -P -t "$layer" {} + && rm -f "$layer/$2" &&
     find "$1/" -mindepth 1 -maxdepth 1 ! -type l -printf '%f\n' >$view_layers/entries || return
   while IFS= read -r entry; do
+    [ "$entry" != "$2" ] || continue
     if [ -d "$1/$entry" ]; then mkdir "$layer/$entry"; else touch "$layer/$entry"; fi &&
       mount --rbind "$1/$entry" "$layer/$entry" || return
   done <$view_layers/entries
   mount --rbind "$layer" "$1"
 }
+
+is_covered() { [ "$(stat -L -c %d "$1")" = "$(stat -c %d $view_layers)" ]; }
 
 # vacate PATH: hides what is there, so that something else can be created in its place.
 vacate() {
@@ -23,10 +25,9 @@ vacate() {
   case ${1%/*/*} in
     '' | /run) mkdir -p "${1%/*}/" ;;
     *) [ -d "${1%/*}" ] || { vacate "${1%/*}" && mkdir "${1%/*}"; } ;;
-  esac && shadow "${1%/*}" || return
-  while [ ! -L "$1" ] && mountpoint -q "$1"; do umount --lazy "$1" || return; done
-  # Without -r, this cannot reach the node's own files.
-  rm -fd "$1"
+  esac || return
+  # In a covered directory, every entry but a link is a mount point, and cannot be deleted.
+  if is_covered "${1%/*}" && { [ -L "$1" ] || [ ! -e "$1" ]; }; then rm -f "$1"; else cover "${1%/*}" "${1##*/}"; fi
 }
 
 # show_copy FILE PATH: a file that is there is covered, so that its directory stays writable.
