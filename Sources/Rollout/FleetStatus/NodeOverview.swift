@@ -265,6 +265,11 @@ struct NodeOverview {
           "if you are moving that service, do not start it here; run `\(suggestions.command(.deploy))` to finish the move"
       )
     }
+    if status.heldUnits.contains(unit) {
+      return node.finding(
+        RolloutRules.unhealthy, message: "is not ready: \(unit)\(reason)",
+        help: RestoreHold.nextStep(for: node.identity))
+    }
     let startAdvice = startCommand(for: unit, status: status).map { "; `\($0)` starts it again" } ?? ""
     return node.finding(
       RolloutRules.unhealthy, message: "is not ready: \(unit)\(reason)",

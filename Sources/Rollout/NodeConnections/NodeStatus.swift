@@ -68,8 +68,6 @@ public struct NodeStatus: Hashable, Sendable {
   /// The installer's last run.
   public private(set) var lastRun: InstallerStatus.Run?
 
-  private static let holdReason: String = "it waits for `deploy --restore` or `deploy --start-empty`"
-
   /// - Parameter drift: `nil` if no release is installed.
   init(_ status: InstallerStatus, drift: DriftStatement?, unattested: String? = nil) {
     release = status.active.map {
@@ -122,7 +120,7 @@ public struct NodeStatus: Hashable, Sendable {
       // The status of `ready` in nixos-health.sh, and what it printed.
       let (unit, isReady) = (String(key.dropFirst(5)), value.first == "0")
       let isWaiting = !isReady && heldNames.contains { unit.hasPrefix($0.hasSuffix("@") ? $0 : $0 + ".") }
-      let reason = isWaiting ? Self.holdReason : String(value.dropFirst(2))
+      let reason = isWaiting ? "it waits for its data" : String(value.dropFirst(2))
       services.append(
         InstallerStatus.Service(unit: unit, isLive: isReady, isReady: isReady, reason: isReady ? nil : reason)
       )
