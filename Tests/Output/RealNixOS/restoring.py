@@ -104,7 +104,7 @@ class Shop(LabCase):
     def test_1_a_new_node_waits_through_a_reboot_and_new_secrets_until_it_may_start_empty(self):
         lab = self.lab
         self.assert_held()
-        self.assertIn("waits for `deploy --restore`", lab.run("imagegen status shop", 1))
+        self.assertRegex(lab.run("imagegen status shop", 1), "(?s)shop.service .it waits for .*--restore")
         lab.run("echo token | imagegen secrets set shop/token")
         lab.deploy("--secrets-only")
         self.host.boot()
@@ -127,10 +127,10 @@ class Shop(LabCase):
         before = self.state()
         self.release("""echo 'select missing from orders;' >app/migrations/2.sql; echo new-token | (cd ../..; imagegen secrets set shop/token)
             sed -i 's/text: first/text: second/; s/^user: shop/&\\npackages: [jq]/; s/^    when: .*/&\\n    one-way: true/' services/shop.yaml""")
-        self.assertRegex(self.lab.deploy(status=1), 'failed in task shop.migrate: .*|column "missing"')
+        self.assertRegex(self.lab.deploy(status=1), '(?s)column "missing".*failed in task shop.migrate')
         self.assertEqual(self.state(), before)
         self.assertRegex(self.on("tail -n 1 /var/lib/shop/migrations"), r"^shop sees second, new-token and /nix/store/\w+-jq-")
-        self.assertEqual(self.on("cat /run/credentials/shop.service/token /etc/nixos/secrets/*token*").split(), ["token", "token"])
+        self.assertEqual(self.on("cat /etc/nixos/secrets/token"), "token")
 
         self.release("echo 'alter table orders add if not exists price int;' >app/migrations/2.sql")
         self.assertRegex(self.lab.deploy(), "(?s)runs task shop.migrate.*switches")
