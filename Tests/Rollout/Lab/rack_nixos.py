@@ -4,6 +4,7 @@ import signal
 
 import nixos_hosts
 from hosts import EQUIPPED
+from lab import offered_command
 from rack_case import INSTALL, RackCase, addresses
 from rack_machine import Machine
 
@@ -84,3 +85,19 @@ class KeyFile(NixOSRackCase):
         self.assertIn("type its disk's passphrase", self.install())
         self.assertEqual((lab.directory / "disk.key").read_text() + "\n", lab.run("imagegen secrets show disk --node n01"))
         lab.run("test ! -e out/rack/n01/disk-keys/disk")
+
+
+class Hold(NixOSRackCase):
+    nodes = addresses(1)
+
+    def test_an_installation_does_not_decide_about_the_data_and_names_the_commands_that_do(self):
+        lab = self.lab
+        lab.edit("services/web.yaml", "ports:", "state: {data: 1MiB}\ntasks: {fetch: {when: restore, script: exit 1}}\nports:")
+        self.prepare()
+        # The real nixos-install gets this directory from restore-hold.nix, which RealNixOS/restoring.py runs.
+        lab.program("nixos-anywhere", NIXOS_ANYWHERE.replace("mkdir -p /install/files", "mkdir -p /install/files/nix/var/imagegen-data/hold"))
+        said = self.install(status=1)
+        self.assertIn("wait for `imagegen deploy rack/n01 --restore`", said)
+        lab.run(offered_command(said, "--start-empty") + " --yes")
+        lab.on("n01", "test ! -e /nix/var/imagegen-data/hold")
+        self.install()
