@@ -32,8 +32,10 @@ class Starters(BackupCase):
 
 class Modules(BackupCase):
     def test_check_warns_until_a_module_names_its_data(self):
-        self.write_shop(services=["mysql"])
-        self.write_service("mysql", **{"existing-unit": "mysql.service", "has-data": True})
+        self.write_shop(services=["cache", "mysql", "nginx"])
+        self.write_service("cache", **{"existing-unit": "memcached.service", "has-data": False})
+        self.write_service("mysql", **{"existing-unit": "mysql.service"})
+        self.write_service("nginx", **{"existing-unit": "nginx.service"})
         (finding,) = self.findings()
         self.assertEqual(finding["code"], "PR145")
         self.assertIn("`state: {data: {path: NAME}}`", finding["help"])

@@ -7,6 +7,10 @@ struct BackupCheck {
   private let node: Node
   private let job: BackupJob?
 
+  private static let statelessModuleUnits: Set<String> = [
+    "haproxy.service", "httpd.service", "nginx.service", "sshd.service",
+  ]
+
   init(_ node: Node, in context: FleetContext) {
     self.node = node
     job = BackupJob(node)
@@ -27,9 +31,21 @@ struct BackupCheck {
         checkIsStopped(service)
       }
     }
+    for service in node.services where !scopes.isEmpty && mayHaveModuleData(service) {
+      checkUnnamedData(of: service, scopes: scopes)
+    }
   }
 
   private var standardBackup: Service? { job?.service }
+
+  /// Returns whether the service is a NixOS module about whose data the profile says nothing.
+  ///
+  /// Modules depend on each other outside the profiles, so even a database may have no dependants there.
+  private func mayHaveModuleData(_ service: Service) -> Bool {
+    guard node.target.isNixOS, let unit = service.existingUnit?.value else { return false }
+    let isStateless = Self.statelessModuleUnits.contains(unit) || unit.hasSuffix("-exporter.service")
+    return !isStateless && service.declaresData == nil && !service.hasData && service.restoreTask == nil
+  }
 
   /// Returns whether the service is a member without a vote, in a group whose data a voter saves.
   private func isSavedByVoter(_ service: Service, with backup: Name, in context: FleetContext) -> Bool {
