@@ -6,7 +6,7 @@
 # With `--console UNIT`, the ARGUMENTs are a command that takes the place of SCRIPT. It has no time limit, and gets the user, the
 # directories and the variables of that unit, unless UNIT is empty.
 # A PLACE is `--directory PATH`, `--state PATH` for the user, or `--link TARGET PATH`, and is made if it is missing. In a mount
-# namespace of its own, `--view RELEASE` shows a staged release, or `--credentials DIRECTORY` copies those of a running unit.
+# namespace of its own, `--view RELEASE` shows a staged release or NixOS system, or `--credentials DIRECTORY` copies those of a running unit.
 # After either, `--credential FILE PATH` is what systemd would pass, and `--read-only DIRECTORY` protects that.
 # `--tree PACKAGE EXECUTABLE DIRECTORY` is a PLACE too: the directory of a program on NixOS, with which the PATH ends.
 # So is `--path-of UNIT`: the task's PATH begins with that of the unit, unless a VARIABLE sets it.
