@@ -133,7 +133,7 @@ let package = Package(
     module("Base/NixReading"),
     module("Base/Digests", ["CSHA256"]),
     .target(name: "CSHA256", path: "Sources/Base/CSHA256", linkerSettings: [.linkedLibrary("crypto")]),
-    module("Base/Host", ["CHost", "Diagnostics", "Encodings"]),
+    module("Base/Host", ["CHost", "Diagnostics", "Digests", "Encodings"]),
     .target(name: "CHost", path: "Sources/Base/CHost"),
     module("Base/Compression", ["CZstd"]),
     .systemLibrary(

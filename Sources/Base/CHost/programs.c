@@ -261,6 +261,25 @@ int linux_start_thread(void (*body)(void *), void *context) {
   return -error;
 }
 
+struct thread_group {
+  int count;
+  struct errand errand;
+};
+
+// Each thread starts the next one before it does its own part, and then waits for it.
+static void *run_thread_group(void *pointer) {
+  struct thread_group rest = *(struct thread_group *)pointer;
+  pthread_t next;
+  bool has_next = --rest.count > 0 && pthread_create(&next, NULL, run_thread_group, &rest) == 0;
+  rest.errand.body(rest.errand.context);
+  if (has_next) pthread_join(next, NULL);
+  return NULL;
+}
+
+void linux_run_on_threads(int count, void (*body)(void *), void *context) {
+  run_thread_group(&(struct thread_group){count, {body, context}});
+}
+
 // When the first signal came; 0 before that.
 static _Atomic int64_t interrupted;
 

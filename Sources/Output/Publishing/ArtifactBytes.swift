@@ -2,7 +2,6 @@ internal import Artifacts
 internal import Compression
 internal import Digests
 internal import Host
-internal import Synchronization
 
 /// Where the bytes of artifacts come from.
 public struct ArtifactSources: Sendable {
@@ -10,7 +9,6 @@ public struct ArtifactSources: Sendable {
   public let profiles: String
   /// The fleet's payloads, compressed.
   public let frames: PayloadFrames
-  let verified: VerifiedFiles = VerifiedFiles()
 
   /// Makes the sources of a fleet.
   ///
@@ -29,16 +27,6 @@ public struct ArtifactSources: Sendable {
   static func path(of file: String, in profiles: String) -> String {
     file.utf8.first == UInt8(ascii: "/") ? file : profiles + "/" + file
   }
-}
-
-/// The files that a run has held against their digests, as they were then. Other nodes need not do that again.
-final class VerifiedFiles: Sendable {
-  private let known: Mutex<[SHA256Digest: FileStatus]> = Mutex([:])
-
-  func contains(_ status: FileStatus, with digest: SHA256Digest) -> Bool {
-    known.withLock { $0[digest] == status }
-  }
-  func add(_ status: FileStatus, with digest: SHA256Digest) { known.withLock { $0[digest] = status } }
 }
 
 /// The bytes of an artifact that is too large to be held: pieces that are read as they are needed.
@@ -119,26 +107,18 @@ struct PieceStream {
   ) throws(PublishingError) -> Bool {
     let reader = try PublishingError.host { () throws(HostError) in try HostReader(path) }
     guard reader.status.size == size else { throw .changed(path: path) }
-    let isVerified: Bool = size > Self.chunk && sources.verified.contains(reader.status, with: digest)
-    var hash = SHA256()
+    var check = DigestCheck(of: reader, expecting: digest)
     var left = size
     while left > 0 {
       let wanted = min(left, Self.chunk)
       let bytes = try PublishingError.host { () throws(HostError) in try reader.read(wanted) }
       // Shorter than it was a moment ago.
       guard bytes.count == wanted else { throw .changed(path: path) }
-      if !isVerified { hash.update(bytes) }
+      check.update(bytes)
       left -= wanted
       guard try body(bytes) else { return false }
     }
-    if isVerified {
-      let status: FileStatus = try PublishingError.host { () throws(HostError) in try HostReader(path).status
-      }
-      guard status == reader.status else { throw .changed(path: path) }
-    } else {
-      guard hash.finish() == digest else { throw .changed(path: path) }
-      if size > Self.chunk { sources.verified.add(reader.status, with: digest) }
-    }
+    try check.finish()
     return try pad(size, body)
   }
 

@@ -99,17 +99,17 @@ public final class PayloadFrames: Sendable {
   private func compress(
     _ path: String, _ digest: SHA256Digest, _ size: Int
   ) throws(PublishingError) -> Frame? {
-    var hash = SHA256()
     var written = 0
     let file: HostScratch
     let isWhole: Bool
     let reader = try PublishingError.host { () throws(HostError) in try HostReader(path) }
     guard reader.status.size == size else { throw .changed(path: path) }
+    var check = DigestCheck(of: reader, expecting: digest)
     do throws(HostError) {
       let scratch = try HostScratch(in: scratch)
       isWhole = try ZstdFrame.write(size: size, level: Self.level, threads: threads) { () throws(HostError) in
         let piece = try reader.read(PieceStream.chunk)
-        hash.update(piece)
+        check.update(piece)
         return piece
       } put: { piece throws(HostError) in
         try scratch.write(piece)
@@ -120,7 +120,7 @@ public final class PayloadFrames: Sendable {
       throw .host(error)
     }
     guard isWhole else { throw .notCompressed(path: path) }
-    guard hash.finish() == digest else { throw .changed(path: path) }
+    try check.finish()
     return written < size ? Frame(size: written, file: file) : nil
   }
 }

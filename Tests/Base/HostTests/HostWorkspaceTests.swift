@@ -14,6 +14,16 @@ import Testing
     }
   }
 
+  @Test func `parallel work stays in the workspace and keeps its order`() throws {
+    try withWorkspace { workspace, outside in
+      let paths = (0..<2000).map { $0 % 3 == 0 ? workspace.top + "/own" : outside + "/secret" }
+      let areReadable = workspace.enter {
+        paths.mapInParallel { (try? HostFile.read($0, limit: 100)) != nil }
+      }
+      #expect(areReadable == paths.indices.map { $0 % 3 == 0 })
+    }
+  }
+
   @Test func `nothing outside is read or seen, wherever links lead`() throws {
     try withWorkspace { workspace, outside in
       let top = workspace.top

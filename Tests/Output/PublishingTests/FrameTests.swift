@@ -50,6 +50,19 @@ import Testing
     }
   }
 
+  @Test func `a payload that is replaced after it was verified is hashed again`() async throws {
+    try await Site.with { site in
+      let payload = Self.payload + [2]
+      let digest = try put(payload, site)
+      #expect(site.sources.frames.size(of: "server", digest: digest, size: payload.count) != nil)
+      #expect(VerifiedFiles.contains(try HostReader(site.profiles + "/server").status, with: digest))
+      _ = try put(payload.reversed(), site)
+      let frames = site.sources.frames
+      #expect(frames.size(of: "server", digest: digest, size: payload.count) == nil)
+      #expect(throws: PublishingError.changed(path: site.profiles + "/server")) { try frames.check() }
+    }
+  }
+
   /// Nothing that was planned without the frame may be kept.
   @Test func aPayloadThatChangedIsSaid() async throws {
     try await Site.with { site in

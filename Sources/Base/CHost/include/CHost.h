@@ -198,6 +198,8 @@ int linux_processors(void);
 
 // Runs a function on a thread of its own, which ends with it.
 int linux_start_thread(void (*_Nonnull body)(void *_Nullable), void *_Nullable context);
+// Runs a function on up to `count` threads at once, including this one, and returns when all have finished.
+void linux_run_on_threads(int count, void (*_Nonnull body)(void *_Nullable), void *_Nullable context);
 
 // From here on the first SIGHUP, SIGINT or SIGTERM is only counted; the second one ends the program.
 int linux_count_interruptions(void);

@@ -6,9 +6,18 @@ internal import YAMLSources
 
 /// Looks at the payloads of a service: are they there, and are they what the profile says?
 enum PayloadInspection {
+  /// A payload that is a single file, as the profile declares it.
+  private struct DeclaredFile {
+    let program: Name
+    let path: Sourced<String>
+    let digest: Sourced<SHA256Digest>
+    let isExecuted: Bool
+  }
+
   static func inspect(_ template: ServiceTemplate) -> Checked<ServiceTemplate> {
     var report = Report()
     var template = template
+    var files: [DeclaredFile] = []
     for (name, node) in template.tree.named("program") {
       guard let path = node.text("payload") else {
         if let digest = node["sha256"], node["source"] == nil {
@@ -40,11 +49,17 @@ enum PayloadInspection {
         continue
       }
       let first = template.tree["command"]?.elements.first?["program"]?.scalarText
-      let checked = payload(
-        path, digest, folder: template.folder, isExecuted: first == name.value.description)
+      files.append(
+        DeclaredFile(
+          program: name.value, path: path, digest: digest, isExecuted: first == name.value.description))
+    }
+    let results = files.mapInParallel { [folder = template.folder] file in
+      payload(file.path, file.digest, folder: folder, isExecuted: file.isExecuted)
+    }
+    for (file, checked) in zip(files, results) {
       report.merge(checked.report)
       if let payload = checked.value,
-        let index = template.fixed.programs.firstIndex(where: { $0.name.value == name.value })
+        let index = template.fixed.programs.firstIndex(where: { $0.name.value == file.program })
       {
         template.fixed.programs[index].payload = payload
       }
@@ -108,7 +123,10 @@ enum PayloadInspection {
       let chunk = try reader.read(count)
       if start.isEmpty { start = chunk.count <= length ? chunk : Array(chunk.prefix(length)) }
       hash.update(chunk)
-      if chunk.count < count { return (hash.finish(), start) }
+      if chunk.count < count { break }
     }
+    let digest = hash.finish()
+    VerifiedFiles.record(digest, for: reader.status)
+    return (digest, start)
   }
 }
