@@ -1,5 +1,7 @@
 """How scripts/test judges the figures of benchmarks, and writes them into the manual."""
 
+import subprocess
+
 from workshop import ROOT, WorkshopCase
 
 PAGE = "docs/reference/measurements.md"
@@ -25,6 +27,11 @@ class Figures(WorkshopCase):
     def test_a_missed_goal_is_only_printed(self):
         self.assertNotIn("missed", self.bench())
         self.assertIn("missed: build: time is 1.5, and the goal is 1\n", self.bench(time=1.5, count=1049))
+
+    def test_the_goal_depends_on_the_processor(self):
+        self.write("Tests/figures.toml", FIGURES.replace("goal = 1,", "goal = 1, goal-without-sha = 1.2,"))
+        has_sha = subprocess.call(["grep", "-qwE", "sha_ni|sha2", "/proc/cpuinfo"]) == 0
+        self.assertIn(f"time is 1.5, and the goal is {1 if has_sha else 1.2}\n", self.bench(time=1.5))
 
     def test_a_regression_fails_and_runs_again_when_resumed(self):
         for options in [], ["--resume"]:

@@ -2,6 +2,7 @@
 
 import dataclasses
 import math
+import pathlib
 import re
 import tomllib
 from typing import Any
@@ -13,6 +14,7 @@ PAGE: str = "docs/reference/measurements.md"
 HEADER: str = "| task | measured in, or compared with | result | goal | version | benchmark |\n|---|---|---|---|---|---|\n"
 # A count of instructions may exceed its record by this factor.
 RECORD_MARGIN: float = 1.05
+NUMBER_KEYS: tuple[str, ...] = ("limit", "record", "goal", "goal-without-sha")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -46,12 +48,20 @@ def load_figures() -> list[Figure]:
 def _read_figure(job: str, name: str, row: dict[str, Any]) -> Figure:
     place = f"{PATH}: [{job}] {name}"
     for key, value in row.items():
-        require(key, ["limit", "record", "goal", "task", "unit"], f"{place} has the unknown key")
-        if key in ("limit", "record", "goal") and type(value) not in (int, float):
+        require(key, [*NUMBER_KEYS, "task", "unit"], f"{place} has the unknown key")
+        if key in NUMBER_KEYS and type(value) not in (int, float):
             raise UsageError(f"{place}: write its {key} as a number")
     if ("task" in row) != ("unit" in row):
         raise UsageError(f"{place}: a row of the manual needs both `task` and `unit`; add the other one")
+    goal_without_sha = row.pop("goal-without-sha", None)
+    if goal_without_sha is not None and not _has_sha_instructions():
+        row["goal"] = goal_without_sha
     return Figure(job, name, **row)
+
+
+def _has_sha_instructions() -> bool:
+    """Returns whether the processor computes SHA-256 itself. Linux names that differently on x86-64 and on ARM."""
+    return not {"sha_ni", "sha2"}.isdisjoint(pathlib.Path("/proc/cpuinfo").read_text().split())
 
 
 def judge(figures: list[Figure], output: str) -> tuple[list[str], list[str]]:
