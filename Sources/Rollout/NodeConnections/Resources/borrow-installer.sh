@@ -1,16 +1,19 @@
 #!/bin/sh
-# borrow-installer BYTES: defines `installer` and a directory `$private` for the script that follows. Nothing remains on the node.
+# borrow-installer BYTES: defines `installer` and `make_private_directory` for the script that follows. Nothing remains on the node.
 # Standard input: an installer to use in place of the node's, unless its size is 0.
 size=$1
 shift
 umask 077
-private=$(mktemp -d /run/imagegen-preview.XXXXXX) || exit
-trap 'rm -rf "$private"' EXIT
+private=
+trap '[ -z "$private" ] || rm -rf "$private"' EXIT
 trap 'exit 1' HUP PIPE TERM
+
+# Creates the directory `$private`, unless it exists.
+make_private_directory() { [ -n "$private" ] || private=$(mktemp -d /run/imagegen-preview.XXXXXX); }
 
 # Any of these may be mounted noexec or be full. The file loses its name at once, so even a killed run leaves nothing.
 receive_installer() {
-  head -c "$size" >"$private/installer" || return
+  make_private_directory && head -c "$size" >"$private/installer" || return
   for directory in /run /tmp /var/tmp /var/lib /usr/local/bin; do
     file=$(mktemp -p "$directory" imagegen-install.XXXXXX 2>/dev/null) || continue
     chmod 700 "$file"

@@ -8,7 +8,9 @@
     case $name in *[!a-z0-9.-]*) name=$(printf %s "$name" | tr -c '!-~' '?') ;; esac
     printf 'trust.%s %s\n' "$name" "$(base64 -w 0 <"$file")"
   done
-  echo "signers $(cut -d ' ' -f 2 /etc/imagegen/current/manifest.sig | tr '\n' ' ')"
+  printf 'signers '
+  while read -r _ signer _; do printf '%s ' "$signer"; done </etc/imagegen/current/manifest.sig
+  echo
   [ ! -d /etc/imagegen/sets ] || (cd /etc/imagegen/sets && echo kept.sets *) || echo 'unreadable cannot read /etc/imagegen/sets'
   history=/var/lib/imagegen/secrets-history
   [ ! -e $history/record ] || { record=$(base64 -w 0 <$history/record) && echo "kept.record $record"; } ||

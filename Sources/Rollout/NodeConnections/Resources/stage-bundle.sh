@@ -6,8 +6,8 @@ shift 3
 private=$(mktemp -d /run/imagegen-stage.XXXXXX) || exit
 trap 'rm -rf "$private"' EXIT
 trap 'exit 1' HUP PIPE TERM
-mkdir "$private/secrets" && tar -C "$private/secrets" --no-same-owner -xpf - || exit
-imagegen-install stage --partial --release "$digest" --secrets "$private/secrets" --json "$bundle" "$@" && exit
+tar -C "$private" --no-same-owner -xpf - || exit
+imagegen-install stage --partial --release "$digest" --secrets "$private" --json "$bundle" "$@" && exit
 status=$?
 [ "$status" != "$waived" ] || exit "$status"
 # A copy that was continued may be damaged, and a build may have replaced the file meanwhile.

@@ -61,14 +61,17 @@ listed_units() {
       }
       for (unit in dropped) if (!(unit in load)) shown[unit]
       if (!("multi-user.target" in load)) shown["multi-user.target"]
+      for (unit in shown) printf "%s ", unit
+      print ""
       for (unit in load) if (!(unit in shown))
         printf "Id=%s\nLoadState=%s\nActiveState=%s\nSubState=%s\n\n", unit, load[unit], active[unit], state[unit]
-      printf "Shown:"
-      for (unit in shown) printf " %s", unit
     }') || return
-  printf %s "${found%Shown:*}"
+  # The units to show are on the first line, because dash needs quadratic time to find the end of a long text.
+  shown=${found%%"
+"*}
+  printf '%s\n\n' "${found#"$shown"}"
   # shellcheck disable=SC2086
-  [ -z "${found##*Shown:}" ] || (set -f && show_units -- ${found##*Shown:})
+  [ -z "$shown" ] || (set -f && show_units -- $shown)
 }
 
 # all_units SECONDS [UNIT]…: a restart within that time is recent. nixos-activation.sh leaves a mark after status 4, which any
