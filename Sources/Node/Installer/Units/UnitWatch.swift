@@ -108,7 +108,7 @@ struct UnitWatch {
     return lateServices.isEmpty ? late : lateServices
   }
 
-  /// Waits for up to a second until one of the units begins to start, unless one has already.
+  /// Waits for up to a second until one of the units has started, unless one has already.
   private func waitForFirstStart(among pending: [WatchedUnit]) {
     let deadline = calls.milliseconds() + 1000
     let areAllAboutToStart = pending.allSatisfy { watched in
@@ -123,6 +123,12 @@ struct UnitWatch {
       }
       // Most units are active a moment after they begin to start.
       calls.pause(milliseconds: hasAnyStarted ? 60 : 10)
+    }
+    // A busy node needs longer. Asking systemd takes a process each time, and most probes do not.
+    while calls.milliseconds() < deadline,
+      pending.allSatisfy({ !$0.hasCommandProbe && findProbeFailure(of: $0) != nil })
+    {
+      calls.pause(milliseconds: Self.pollMilliseconds(afterWaiting: 0))
     }
   }
 
