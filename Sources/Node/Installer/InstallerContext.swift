@@ -9,6 +9,8 @@ final class InstallerContext {
   let console: Console
   let serviceManager: ServiceManager
   let digests: FileDigestCache = .init()
+  /// The releases that `ReleaseStore` has loaded, by ID. It is `nil` while releases may change.
+  var cachedReleases: [String: InstalledRelease]?
 
   init(tree: NodeTree, options: GlobalOptions, console: Console) {
     self.tree = tree

@@ -15,7 +15,8 @@ struct PlanJob {
 
   /// Prints the plan, and then runs the checks if `--check` asks for them.
   func run() throws(InstallerError) -> ExitCode {
-    try IncomingBundle.open(options, in: context) { incoming throws(InstallerError) in
+    context.releases.startCaching()
+    return try IncomingBundle.open(options, in: context) { incoming throws(InstallerError) in
       incoming.warnIfForNixOS()
       do throws(InstallerError) {
         try printPlan(for: incoming)

@@ -9,13 +9,20 @@ struct ReleaseStore {
 
   private var tree: NodeTree { context.tree }
 
+  /// Loads each release only once from now on. No release may be written or deleted until `stopCaching()` is called.
+  func startCaching() { context.cachedReleases = [:] }
+
+  func stopCaching() { context.cachedReleases = nil }
+
   /// Loads the active release, or returns `nil` if there is none.
   ///
   /// A damaged one is an error unless its rule is skipped, because its services may be running.
   func loadActive() throws(InstallerError) -> InstalledRelease? {
-    let release = try InstalledRelease.load(at: NodePaths.current, in: tree)
-    let id = try InstalledRelease.readID(at: NodePaths.current, in: tree)
-    if release == nil, let id, !context.options.skips(.edit) {
+    guard let id = try InstalledRelease.readID(at: NodePaths.current, in: tree) else { return nil }
+    if let cached = context.cachedReleases?[id] { return cached }
+    let release = try InstalledRelease(id: id, in: tree)
+    context.cachedReleases?[id] = release
+    if release == nil, !context.options.skips(.edit) {
       throw InstallerError(
         rule: .edit, "the active release is damaged: its manifest is missing or was changed",
         subject: "/" + NodePaths.set(id), help: "run `install` with --skip ND041 to replace it")
@@ -42,9 +49,17 @@ struct ReleaseStore {
     }
     var earlier: [InstalledRelease] = []
     for id in ids {
-      if let release = try InstalledRelease.loadIfSupported(id: id, in: tree) { earlier.append(release) }
+      if let release = try loadIfSupported(id: id) { earlier.append(release) }
     }
     return [active] + earlier.kept(beside: active.manifest)
+  }
+
+  /// Loads a release. Returns `nil` if it is missing, damaged, or in the format of a later version.
+  private func loadIfSupported(id: String) throws(InstallerError) -> InstalledRelease? {
+    if let cached = context.cachedReleases?[id] { return cached }
+    let release = try InstalledRelease.loadIfSupported(id: id, in: tree)
+    context.cachedReleases?[id] = release
+    return release
   }
 
   /// Returns the file contents that a new release can reuse.

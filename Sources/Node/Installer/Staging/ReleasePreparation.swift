@@ -19,6 +19,8 @@ struct ReleasePreparation {
 
   /// Installs missing packages, runs all checks and updates the node's records. It writes no file of the release.
   func run() throws(InstallerError) -> Outcome {
+    context.releases.startCaching()
+    defer { context.releases.stopCaching() }
     try context.releases.requireNoPendingConfirmation()
     try context.hostUnits.requireReadableRecords(mayReset: context.options.skips(.edit))
     let staged = try incoming.loadStagedRelease()
