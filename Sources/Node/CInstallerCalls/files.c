@@ -49,7 +49,8 @@ static int enter(int folder, const char *path, const char **last) {
     memcpy(part, path, length);
     part[length] = 0;
     int next;
-    do next = openat(here, part, FOLDER);
+    // A directory that is only passed through is not opened for reading, which would take twice as long.
+    do next = openat(here, part, FOLDER | O_PATH);
     while (next < 0 && errno == EINTR);
     int error = errno;
     if (here != folder) close(here);
@@ -127,6 +128,10 @@ long node_write(int descriptor, const void *bytes, size_t count) {
 
 int node_truncate(int descriptor, int64_t size) { RETURN_CALL(int, ftruncate(descriptor, size)); }
 
+static int64_t nanoseconds(struct timespec time) {
+  return (int64_t)((uint64_t)time.tv_sec * 1000000000 + (uint64_t)time.tv_nsec);
+}
+
 static void fill(struct node_status *status, const struct stat *found) {
   status->kind = S_ISREG(found->st_mode)   ? NODE_FILE
                  : S_ISDIR(found->st_mode) ? NODE_DIRECTORY
@@ -139,7 +144,8 @@ static void fill(struct node_status *status, const struct stat *found) {
   status->size = found->st_size;
   status->device = found->st_dev;
   status->inode = found->st_ino;
-  status->modified = (int64_t)((uint64_t)found->st_mtim.tv_sec * 1000000000 + (uint64_t)found->st_mtim.tv_nsec);
+  status->modified = nanoseconds(found->st_mtim);
+  status->changed = nanoseconds(found->st_ctim);
 }
 
 int node_descriptor_status(int descriptor, struct node_status *status) {

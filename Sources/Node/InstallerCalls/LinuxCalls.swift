@@ -144,6 +144,14 @@ public final class LinuxCalls: InstallerCalls {
     }
     return Array(answer.prefix(max(0, count)))
   }
+  public func listTCPListeners() -> [NodeListener]? {
+    var listeners = [node_listener](repeating: node_listener(), count: 1024)
+    let count = unsafe listeners.withUnsafeMutableBufferPointer {
+      unsafe node_list_listeners($0.baseAddress, $0.count)
+    }
+    guard (0...listeners.count).contains(count) else { return nil }
+    return listeners.prefix(count).map { NodeListener($0) }
+  }
   public func readInput(_ buffer: UnsafeMutableRawBufferPointer) -> Int {
     unsafe node_read_input(buffer.baseAddress, buffer.count)
   }
@@ -234,7 +242,17 @@ extension NodeStatus {
     let kinds: [NodeKind] = [.file, .directory, .link, .other]
     self.init(
       kind: kinds[Int(found.kind)], mode: found.mode, owner: found.owner, group: found.group,
-      size: Int(found.size), device: found.device, inode: found.inode, modified: Int(found.modified))
+      size: Int(found.size), device: found.device, inode: found.inode, modified: Int(found.modified),
+      changed: Int(found.changed))
+  }
+}
+
+extension NodeListener {
+  fileprivate init(_ found: node_listener) {
+    let words = found.address
+    self.init(
+      address: found.is_ipv6 ? [words.0, words.1, words.2, words.3] : [words.0], port: Int(found.port),
+      inode: Int(found.inode))
   }
 }
 

@@ -21,13 +21,16 @@ public struct NodeStatus: Hashable, Sendable {
   public var inode: UInt64
   /// When it was last written to, in nanoseconds since 1970.
   public var modified: Int
+  /// When its content or status last changed, in the same unit. Unlike `modified`, a program cannot set it.
+  public var changed: Int
 
   /// Makes a status.
   public init(
     kind: NodeKind, mode: UInt32, owner: UInt32, group: UInt32, size: Int, device: UInt64 = 0,
-    inode: UInt64 = 0, modified: Int = 0
+    inode: UInt64 = 0, modified: Int = 0, changed: Int = 0
   ) {
     self.modified = modified
+    self.changed = changed
     self.device = device
     self.inode = inode
     self.kind = kind
@@ -52,6 +55,20 @@ public struct NodeSpace: Hashable, Sendable {
   public var isReadOnly: Bool
   /// Mounted so that nothing in it can be run.
   public var isNoExec: Bool
+}
+
+/// A socket that waits for connections or datagrams.
+public struct NodeListener: Hashable, Sendable {
+  /// The address in groups of four bytes, each read as a little-endian number. IPv4 has one group, and IPv6 four.
+  public let address: [UInt32]
+  public let port: Int
+  public let inode: Int
+
+  public init(address: [UInt32], port: Int, inode: Int) {
+    self.address = address
+    self.port = port
+    self.inode = inode
+  }
 }
 
 /// What a program did.
@@ -124,6 +141,8 @@ public protocol InstallerCalls: AnyObject {
   func receive(_ stream: Int32, _ buffer: inout [UInt8], milliseconds: Int) -> Int
   /// Sends a datagram and gives the answer to it; nothing when there is none in time.
   func exchange(_ address: String, port: Int, _ question: [UInt8], limit: Int, milliseconds: Int) -> [UInt8]
+  /// Returns the listening TCP sockets, or `nil` if the kernel cannot list them apart from its connections.
+  func listTCPListeners() -> [NodeListener]?
   /// Reads from standard input; 0 at its end.
   func readInput(_ buffer: UnsafeMutableRawBufferPointer) -> Int
   func random() -> UInt64
@@ -162,6 +181,8 @@ extension InstallerCalls {
   }
   /// For the same.
   public func startKernel() -> Int32 { -NodeErrno.notImplemented.number }
+  /// For the same.
+  public func listTCPListeners() -> [NodeListener]? { nil }
   /// For nodes whose programs have only one short output.
   public func runKeepingLastOutput(_ words: [String], outputLimit: Int, milliseconds: Int) -> NodeRun {
     run(words, input: [], outputLimit: outputLimit, milliseconds: milliseconds)

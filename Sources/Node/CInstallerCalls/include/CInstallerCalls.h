@@ -24,6 +24,17 @@ struct node_status {
   uint64_t inode;
   // When it was last written to, in nanoseconds since 1970.
   int64_t modified;
+  // When its content or status last changed, in the same unit.
+  int64_t changed;
+};
+
+// A TCP socket that listens.
+struct node_listener {
+  // The address as the kernel stores it. IPv4 uses only the first word.
+  uint32_t address[4];
+  uint32_t inode;
+  uint16_t port;
+  bool is_ipv6;
 };
 
 struct node_space {
@@ -90,6 +101,8 @@ long node_receive(int stream, void *_Nullable buffer, size_t count, int64_t mill
 // Sends a datagram to a numeric address and receives one from there: its length, or why there is none.
 long node_exchange(const char *address, int port, const void *_Nullable question, size_t question_count,
                    void *_Nullable answer, size_t answer_count, int64_t milliseconds);
+// Stores up to `count` listening TCP sockets (sock_diag(7)), and returns how many there are.
+long node_list_listeners(struct node_listener *_Nullable listeners, size_t count);
 // Whether standard error is a stream of the journal (systemd.exec(5), $JOURNAL_STREAM).
 bool node_logs_to_journal(void);
 

@@ -1,7 +1,7 @@
 internal import Bundles
 internal import InstallerCalls
 
-/// Finds this machine's listening sockets in the kernel's tables (proc(5), net), as trying to bind would disturb services.
+/// Finds this machine's listening sockets by asking the kernel, as trying to bind would disturb services.
 enum ListeningSockets {
   struct Socket {
     let transport: String
@@ -70,13 +70,15 @@ enum ListeningSockets {
     in tree: NodeTree, where isIncluded: (_ transport: String, _ port: Int) -> Bool
   ) throws(InstallerError) -> [Socket] {
     guard let processID = try tree.link("proc/self") else { return [] }
+    let directory = "proc/\(processID)/net"
     var sockets: [Socket] = []
-    for (table, transport) in [("tcp", "tcp"), ("tcp6", "tcp"), ("udp", "udp"), ("udp6", "udp")] {
-      let content = try tree.read("proc/\(processID)/net/\(table)", limit: 16 << 20) ?? []
-      for row in content.split(separator: ASCII.newline).dropFirst() {
-        if let socket = parseSocket(from: row, transport: transport), isIncluded(transport, socket.port) {
-          sockets.append(socket)
-        }
+    for transport in ["tcp", "udp"] {
+      for listener in try listListeners(of: transport, tablesAt: directory, in: tree)
+      where isIncluded(transport, listener.port) {
+        sockets.append(
+          Socket(
+            transport: transport, port: listener.port, isLoopback: isLoopback(listener.address),
+            isWildcard: listener.address.allSatisfy { $0 == 0 }, linkTarget: "socket:[\(listener.inode)]"))
       }
     }
     guard !sockets.isEmpty else { return [] }
@@ -85,31 +87,46 @@ enum ListeningSockets {
     return sockets
   }
 
-  /// Parses a row of a socket table. Returns `nil` if the row is malformed or its socket does not listen.
-  private static func parseSocket(from row: ArraySlice<UInt8>, transport: String) -> Socket? {
-    let fields = row.split(separator: ASCII.space)
-    let expectedState = transport == "tcp" ? tcpListeningState : udpBoundState
-    guard fields.count > Column.inode, fields[Column.state].elementsEqual(expectedState.utf8) else {
-      return nil
+  /// Returns a transport's listeners for IPv4 and IPv6, if necessary from the tables in a directory (proc(5), net).
+  private static func listListeners(
+    of transport: String, tablesAt directory: String, in tree: NodeTree
+  ) throws(InstallerError) -> [NodeListener] {
+    // The TCP tables also list every connection, and take milliseconds to read even when there is none.
+    if transport == "tcp", let listeners = tree.calls.listTCPListeners() { return listeners }
+    let state = transport == "tcp" ? tcpListeningState : udpBoundState
+    var listeners: [NodeListener] = []
+    for table in [transport, transport + "6"] {
+      let content = try tree.read(directory + "/" + table, limit: 16 << 20) ?? []
+      for row in content.split(separator: ASCII.newline).dropFirst() {
+        if let listener = parseListener(from: row, inState: state) { listeners.append(listener) }
+      }
     }
+    return listeners
+  }
+
+  /// Parses a row of a socket table. Returns `nil` if the row is malformed or its socket is in another state.
+  private static func parseListener(from row: ArraySlice<UInt8>, inState state: String) -> NodeListener? {
+    let fields = row.split(separator: ASCII.space)
+    guard fields.count > Column.inode, fields[Column.state].elementsEqual(state.utf8) else { return nil }
     let endpoint = fields[Column.localAddress]
     guard let colon = endpoint.firstIndex(of: ASCII.colon),
-      let port = Int(String(decoding: endpoint[(colon + 1)...], as: UTF8.self), radix: 16)
+      let port = Int(String(decoding: endpoint[(colon + 1)...], as: UTF8.self), radix: 16),
+      let inode = Int(String(decoding: fields[Column.inode], as: UTF8.self))
     else { return nil }
-    let inode = String(decoding: fields[Column.inode], as: UTF8.self)
-    let address = String(decoding: endpoint[..<colon], as: UTF8.self)
-    return Socket(
-      transport: transport, port: port, isLoopback: isLoopback(hexAddress: address),
-      isWildcard: address.utf8.allSatisfy { $0 == UInt8(ascii: "0") }, linkTarget: "socket:[\(inode)]")
+    var address: [UInt32] = []
+    for start in stride(from: endpoint.startIndex, to: colon, by: 8) {
+      let digits = String(decoding: endpoint[start..<colon].prefix(8), as: UTF8.self)
+      guard let group = Int(digits, radix: 16) else { return nil }
+      address.append(UInt32(truncatingIfNeeded: group))
+    }
+    return NodeListener(address: address, port: port, inode: inode)
   }
 
   /// Returns whether an address is ::1 or lies in 127.0.0.0/8, which may be mapped to IPv6.
-  ///
-  /// The tables show each group of four bytes in reverse order.
-  private static func isLoopback(hexAddress address: String) -> Bool {
-    if address == "00000000000000000000000001000000" { return true }
-    let isIPv4 = address.utf8.count == 8 || address.hasPrefix("0000000000000000FFFF0000")
-    return isIPv4 && address.hasSuffix("7F")
+  private static func isLoopback(_ address: [UInt32]) -> Bool {
+    if address == [0, 0, 0, 0x0100_0000] { return true }
+    let isIPv4 = address.count == 1 || address.starts(with: [0, 0, 0xFFFF_0000])
+    return isIPv4 && (address.last ?? 0) & 0xFF == 127
   }
 
   /// Returns the units whose processes have each socket open, keyed by the socket's link target.
@@ -119,18 +136,27 @@ enum ListeningSockets {
     var holders: [String: [String]] = [:]
     for processID in try tree.list("proc") where processID.utf8.allSatisfy({ ASCII.isDigit($0) }) {
       // The process may have exited, or be inaccessible.
-      let descriptors = ignoringIOErrors { () throws(InstallerError) in
-        try tree.list("proc/\(processID)/fd")
+      let targets = ignoringIOErrors { () throws(InstallerError) in
+        try readDescriptorTargets(ofProcess: processID, in: tree)
       }
-      for descriptor in descriptors ?? [] {
-        let link = ignoringIOErrors { () throws(InstallerError) in
-          try tree.link("proc/\(processID)/fd/\(descriptor)")
-        }
-        guard let target = link ?? nil, linkTargets.contains(target) else { continue }
+      for target in targets ?? [] where linkTargets.contains(target) {
         holders[target, default: []] += readUnits(ofProcess: processID, in: tree)
       }
     }
     return holders
+  }
+
+  /// Returns what a process has open. A descriptor that is closed meanwhile is left out.
+  private static func readDescriptorTargets(
+    ofProcess processID: String, in tree: NodeTree
+  ) throws(InstallerError) -> [String] {
+    try tree.inFolder("proc/\(processID)/fd") { directory throws(InstallerError) in
+      var targets: [String] = []
+      for name in try NodeTree(calls: tree.calls, root: directory).list(".") {
+        if case .success(let target) = tree.calls.readLink(directory, name) { targets.append(target) }
+      }
+      return targets
+    }
   }
 
   /// Returns the services, scopes and socket units in a process's control group paths, the outermost first.
