@@ -30,7 +30,8 @@ public struct FleetOverview: Sendable {
     }
     let queriedNames = Set(nodes.map(\.name)).union(groups.flatMap { $0.voters.map(\.value) })
     let snapshot = await FleetSnapshot(
-      querying: fleet.nodes.filter { queriedNames.contains($0.name) }, shell: fleet.shell)
+      querying: fleet.nodes.filter { queriedNames.contains($0.name) },
+      comparingFilesOn: Set(nodes.map(\.name)), shell: fleet.shell)
     let upkeep = await Self.fetchUpkeep(of: nodes, snapshot: snapshot, shell: fleet.shell)
     self.init(nodes: nodes, groups: groups, of: fleet, snapshot: snapshot, upkeep: upkeep, now: now)
   }

@@ -66,6 +66,8 @@ public struct NodeAnswer: Hashable, Sendable {
   /// Where it has mounted file systems, and where its fstab has some.
   public let mountPoints: [String]
   public let fstabPlaces: [String]
+  /// When the node began a comparison that found its release intact, in nanoseconds since 1970 by its own clock.
+  private let attestationTime: Int?
   /// Why a part of this answer is missing. Only a question with `toleratesFaults` gets such an answer.
   public let fault: NodeFault?
   /// Whether the question's spare installer has answered, as the node's own cannot.
@@ -86,9 +88,10 @@ public struct NodeAnswer: Hashable, Sendable {
     isBusy = units.isSwitching || report?.isRunning == true
     let drift: DriftStatement? = json("attest").flatMap(DriftStatement.init)
     // A switch may remove the files that are being compared.
-    let isUnattested: Bool = drift == nil && report?.active != nil && !isBusy
+    let isUnattested: Bool = lists["attest.log"] != nil && drift == nil && report?.active != nil && !isBusy
     let unattested: String? =
       isUnattested ? NodeFault(log: lists["attest.log"] ?? [], isBorrowed: isBorrowed).reason : nil
+    attestationTime = drift?.differences.isEmpty == true ? values["attest.time"].flatMap { Int($0) } : nil
     let status: NodeStatus? =
       NodeStatus(
         nixos: values, kept: lists["nixos.kept"] ?? [], directories: lists["nixos.directory"] ?? [],
@@ -136,6 +139,9 @@ public struct NodeAnswer: Hashable, Sendable {
       Base64.decode(Array($0.utf8))
     }
   }
+
+  /// The arguments that spare the installer's `plan` and `stage` reading the files that were just found intact.
+  public var attestationArguments: [String] { attestationTime.map { ["--attested-at", "\($0)"] } ?? [] }
 
   /// Whether it serves without a release: it was set up by hand, or by another tool.
   public var isUnmanaged: Bool { !unmanagedUnits.isEmpty }

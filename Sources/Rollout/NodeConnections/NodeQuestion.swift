@@ -18,6 +18,8 @@ public struct NodeQuestion: Hashable, Sendable {
   public var describesNixOS = true
   /// A program to ask if the node's own installer cannot read its release.
   public var spareInstaller: [UInt8] = []
+  /// Whether the node compares its files with the signed release, for which it reads all of them.
+  public var comparesFiles: Bool = false
   /// Whether an answer will do of which a part is missing.
   public var toleratesFaults = false
 
@@ -33,7 +35,8 @@ public struct NodeQuestion: Hashable, Sendable {
 
   /// For describe-node.sh.
   var arguments: [String] {
-    [NodeShell.removalMarker, NodeShell.historyFile] + secrets.flatMap { ["--secret", $0] }
+    [NodeShell.removalMarker, NodeShell.historyFile, comparesFiles ? "yes" : "no"]
+      + secrets.flatMap { ["--secret", $0] }
       + certificates.flatMap { ["--certificate", $0] }
       + units
   }

@@ -47,7 +47,7 @@ public struct NodeStatus: Hashable, Sendable {
   public private(set) var listsServices = true
   /// Units that should run and do not.
   public private(set) var idle: [String] = []
-  /// Files that differ from the signed release.
+  /// Files that differ from the signed release. Only a question with `comparesFiles` finds any.
   public private(set) var differences: [String] = []
   /// Files that were written into its trees.
   public private(set) var addedFiles: [String] = []

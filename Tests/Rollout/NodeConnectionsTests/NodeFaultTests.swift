@@ -34,4 +34,16 @@ struct NodeFaultTests {
     #expect(
       answer("release linked", active, #"attest {"predicate":{"differences":[]}}"#).status?.isSettled == true)
   }
+
+  @Test func `only a comparison without differences spares the installer its own`() {
+    let time = "attest.time 1800000000123456789"
+    let intact = answer(active, time, #"attest {"predicate":{"differences":[]}}"#)
+    #expect(intact.attestationArguments == ["--attested-at", "1800000000123456789"])
+    let edited = #"attest {"predicate":{"differences":[{"path":"/etc/a","what":"content differs"}]}}"#
+    for other in [
+      answer(active), answer(active, time, edited), answer(active, time, "attest.log exit status 139"),
+    ] {
+      #expect(other.attestationArguments.isEmpty)
+    }
+  }
 }

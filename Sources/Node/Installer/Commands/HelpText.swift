@@ -46,6 +46,7 @@ enum HelpText {
       "  --manifest FILE        check, plan: use the beginning of a bundle; - is standard input",
       "  --partial              verify, stage, install: take what the bundle leaves out from the node's releases",
       "  --release DIGEST       verify, stage, install: refuse the bundle unless its manifest has this digest",
+      "  --attested-at TIME     plan, stage: skip reading files that are unchanged since `attest` passed at this `date +%s%N`",
       "  --check                plan: also run `check`",
       "  --from DIR             secrets: the new files, at their paths on the node",
       "  --layers DIR           view: leave its layers in DIR, and show the files of DIR/files in place of the release's",

@@ -96,6 +96,9 @@ extension ParsedArguments {
       try reject("--release is an option of verify, stage and install", if: install.expectedDigest != nil)
     }
     try reject(
+      "--attested-at is an option of plan and stage",
+      if: install.attestationTime != nil && command != .plan && command != .stage)
+    try reject(
       "--set-aside needs --restore",
       if: !install.directoriesToSetAside.isEmpty && install.dataChoice != .restore)
   }

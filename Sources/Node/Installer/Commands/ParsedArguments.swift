@@ -118,7 +118,10 @@ final class ParsedArguments {
     case "--manifest": install.manifestPath = try takeValue(of: option)
     case "--release": install.expectedDigest = try takeValue(of: option)
     case "--secrets", "--from": install.secretsDirectory = try takeValue(of: option)
-    case "--allow-downgrade": install.allowedDowngrade = try takeSequenceNumber(of: option)
+    case "--allow-downgrade":
+      install.allowedDowngrade = try takeNumber(of: option, named: "a sequence number")
+    case "--attested-at":
+      install.attestationTime = try takeNumber(of: option, named: "nanoseconds since 1970")
     case "--overwrite-kept": install.overwrittenEntries.append(try takeValue(of: option))
     case "--adopt": install.adoptedDirectories.append(try takeValue(of: option))
     case "--set-aside": install.directoriesToSetAside.append(try takeValue(of: option))
@@ -170,10 +173,10 @@ final class ParsedArguments {
     return value
   }
 
-  /// Consumes an option's value, which must be a non-negative integer.
-  private func takeSequenceNumber(of option: Option) throws(InstallerError) -> Int {
+  /// Consumes an option's value, which must be a non-negative integer. The name is for the error message.
+  private func takeNumber(of option: Option, named name: String) throws(InstallerError) -> Int {
     guard let number = Int(try takeValue(of: option)), number >= 0 else {
-      throw InstallerError(.usage, "\(option.name) needs a sequence number")
+      throw InstallerError(.usage, "\(option.name) needs \(name)")
     }
     return number
   }

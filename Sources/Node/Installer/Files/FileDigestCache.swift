@@ -26,11 +26,15 @@ final class FileDigestCache {
     let digest = try tree.withFile(path) { file throws(InstallerError) in
       try hashFile(file, path: path, expectedSize: status.size, in: tree)
     }
-    if status.inode != 0 {
-      entriesByInode[status.inode] = Entry(
-        device: status.device, size: status.size, modified: status.modified, digest: digest)
-    }
+    remember(digest, for: status)
     return digest
+  }
+
+  /// Records the digest of the file with this status, so that the file is not read while its status stays the same.
+  func remember(_ digest: SHA256Digest, for status: NodeStatus) {
+    guard status.inode != 0 else { return }
+    entriesByInode[status.inode] = Entry(
+      device: status.device, size: status.size, modified: status.modified, digest: digest)
   }
 
   /// Returns the status of the file at a path, or `nil` unless it is readable and has this digest and size.

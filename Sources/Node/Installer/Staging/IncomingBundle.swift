@@ -23,6 +23,9 @@ final class IncomingBundle {
     body: (IncomingBundle) throws(InstallerError) -> ExitCode
   ) throws(InstallerError) -> ExitCode {
     let calls = context.tree.calls
+    if let time = options.attestationTime {
+      AttestedFiles(context: context, attestationTime: time).addToDigestCache()
+    }
     if let path = options.manifestPath {
       let head = try InputFile.read(path, limit: OpenBundle.headLimit, calls: calls)
       let bundle = try OpenBundle(head: head, calls: calls, trust: try context.loadTrustStore())

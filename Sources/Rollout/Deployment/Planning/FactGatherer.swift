@@ -121,12 +121,17 @@ struct FactGatherer {
     return fleet.nodes.filter { !options.excludedNodes.contains($0.name) || !$0.groups.isEmpty }
   }
 
+  /// The nodes whose files the plan must know to be intact, because they may get a release.
+  private var comparingNodes: Set<Name> { options.goal == .release ? Set(options.nodes) : [] }
+
   /// Queries the nodes, and waits for the switches that a killed run of this operator has left running.
   private func queryUntilSettled(_ nodes: [FleetNode]) async -> FleetSnapshot {
     var snapshot = FleetSnapshot()
     var pendingNodes = nodes
     _ = await Deadline(seconds: Self.settlingTimeout).poll(isEager: true) { () -> Bool? in
-      snapshot.merge(await FleetSnapshot(querying: pendingNodes, shell: fleet.shell, progress: progress))
+      snapshot.merge(
+        await FleetSnapshot(
+          querying: pendingNodes, comparingFilesOn: comparingNodes, shell: fleet.shell, progress: progress))
       pendingNodes = pendingNodes.filter { node in
         snapshot[node.name]?.isBusy == true && snapshot[node.name]?.status?.lease?.run == facts.runName
       }
@@ -149,7 +154,8 @@ struct FactGatherer {
       facts.nodes[index].spareInstaller = installer ?? []
       facts.nodes[index].isDamaged = part == .release
     }
-    snapshot.merge(await FleetSnapshot(querying: indices.map { facts.nodes[$0] }, shell: fleet.shell))
+    let nodes = indices.map { facts.nodes[$0] }
+    snapshot.merge(await FleetSnapshot(querying: nodes, comparingFilesOn: comparingNodes, shell: fleet.shell))
   }
 
   /// Queries the unselected nodes that a moving service or a new address concerns, and adds the answers to `facts`.

@@ -45,7 +45,8 @@ struct BundleDriver: ReleaseDriver {
     guard let answer = step.answer, answer.status?.isInterrupted != true, step.node.release?.isSigned == true,
       let header = try? step.node.release?.readBundleHeader()
     else { return nil }
-    var query = NodePreview.Question(head: header, options: options.installerArguments(for: step))
+    var query = NodePreview.Question(
+      head: header, options: options.installerArguments(for: step) + answer.attestationArguments)
     if let prerequisites {
       if prerequisites.replacesInstaller(of: answer) { query.installer = prerequisites.installer }
       if !answer.hasKeys || !answer.trust.trusted.isDisjoint(with: prerequisites.previousKeyIDs) {

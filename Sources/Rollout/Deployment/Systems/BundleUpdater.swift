@@ -95,8 +95,8 @@ struct BundleUpdater: NodeUpdater {
   /// Sends a bundle and the secrets to the node, where the installer stages them.
   private func upload(_ copy: BundleCopy) async throws(ConnectionFailure) -> Outcome {
     // The quorum matters only at the switch, after earlier waves have repaired other voters.
-    try await shell.stage(
-      copy, secrets: request.secretsArchive, options: commonArguments + Self.skipQuorumArguments, on: host)
+    let arguments = commonArguments + Self.skipQuorumArguments + (step.answer?.attestationArguments ?? [])
+    return try await shell.stage(copy, secrets: request.secretsArchive, options: arguments, on: host)
   }
 
   /// Returns the installer arguments for a switch: its timeouts, its waivers, and the order of its units.

@@ -16,9 +16,16 @@ public struct FleetSnapshot: Sendable {
   public init() {}
 
   /// Queries all of these nodes concurrently.
-  public init(querying nodes: [FleetNode], shell: NodeShell, progress: ProgressLog? = nil) async {
+  ///
+  /// - Parameter comparingNodes: The nodes that also compare their files with the signed release.
+  public init(
+    querying nodes: [FleetNode], comparingFilesOn comparingNodes: Set<Name> = [], shell: NodeShell,
+    progress: ProgressLog? = nil
+  ) async {
     let query = { @Sendable (node: FleetNode) async -> Answer in
-      do throws(ConnectionFailure) { return .success(try await shell.ask(node.host, node.fullQuery)) } catch {
+      var question = node.fullQuery
+      question.comparesFiles = comparingNodes.contains(node.name)
+      do throws(ConnectionFailure) { return .success(try await shell.ask(node.host, question)) } catch {
         return .failure(error)
       }
     }

@@ -1,6 +1,7 @@
 #!/bin/sh
-# describe-node REMOVAL-MARKER HISTORY [--secret PATH | --certificate PATH]… [SERVICE:UNIT]…
+# describe-node REMOVAL-MARKER HISTORY COMPARES-FILES [--secret PATH | --certificate PATH]… [SERVICE:UNIT]…
 # Prints lines of `KEY VALUE`, and changes nothing. Files are named by their number, as paths may contain spaces.
+# COMPARES-FILES: `yes` to compare the node's files with the signed release.
 # unit-states.sh and describe-arrays.sh come before this script. The nixos-*.sh follow it, and describe the services.
 # A line `unreadable REASON` says that a part of the answer is missing, and not that the node lacks that part.
 file() {
@@ -8,11 +9,22 @@ file() {
   if value=$($3 <"$2"); then printf '%s %s\n' "$1" "$value"; else printf 'unreadable cannot read %s\n' "$2"; fi
 }
 
+# print_lines KEY TEXT: prints each line of the text that is not empty, without starting a process.
+print_lines() {
+  set -f
+  IFS='
+'
+  for line in $2; do printf '%s %s\n' "$1" "$line"; done
+  unset IFS
+  set +f
+}
+
 # ask VERB: prints the answer of the installer, then its status and its log. borrow-installer.sh may have brought another one.
 ask() {
   log=$({ said=$("${program:-imagegen-install}" "$1" --json); status=$?; [ -z "$said" ] || printf '%s %s\n' "$1" "$said" >&5; } 2>&1
     exit "$status")
-  printf 'exit status %s\n%s\n' $? "$log" | sed -n "s/^./$1.log &/p"
+  echo "$1.log exit status $?"
+  print_lines "$1.log" "$log"
 } 5>&1
 
 if installed=$(command -v imagegen-install); then
@@ -23,7 +35,11 @@ is_read=
 if [ -n "$installed${program-}" ]; then
   answer=$(ask status)
   case $answer in 'status {'*) is_read=yes ;; esac
-  printf '%s\n%s\n' "$answer" "$(ask attest)"
+  printf '%s\n' "$answer"
+  if [ "$3" = yes ]; then
+    date '+attest.time %s%N'
+    ask attest
+  fi
 fi
 [ ! -L /etc/imagegen/current ] || echo 'release linked'
 echo "architecture $(uname -m)"
@@ -47,7 +63,7 @@ places() {
 }
 places mounted /proc/self/mounts
 [ ! -e /etc/fstab ] || places fstab /etc/fstab
-if grep -qsi '^ENABLED=.\?yes' /etc/ufw/ufw.conf; then
+if [ -e /etc/ufw/ufw.conf ] && grep -qsi '^ENABLED=.\?yes' /etc/ufw/ufw.conf; then
   for tables in iptables ip6tables; do
     [ $tables = iptables ] || [ -e /proc/net/if_inet6 ] || continue
     if rules=$(PATH=$PATH:/usr/sbin "$tables" -w 5 -S 2>&1); then
@@ -62,10 +78,11 @@ fi
 sed -n '/|--/h; /32 host LOCAL/{g;s/.* /address /p}' /proc/net/fib_trie
 [ ! -e /proc/net/if_inet6 ] || sed 's/ .*//; s/..../:&/g; s/^:/address /' /proc/net/if_inet6
 # Files with which netplan or ifupdown configure an interface.
-{
-  grep -lsE '^[^#]*\b(ethernets|bonds|bridges|vlans)"?:' /etc/netplan/*.yaml /run/netplan/*.yaml /lib/netplan/*.yaml
-  [ ! -x /sbin/ifup ] || grep -lsE '^\s*iface\s.*\s(static|dhcp|auto)\b' /etc/network/interfaces /etc/network/interfaces.d/*
-} | sed 's/^/network /'
+for directory in /etc/netplan /run/netplan /lib/netplan; do
+  [ ! -d $directory ] || print_lines network "$(grep -lsE '^[^#]*\b(ethernets|bonds|bridges|vlans)"?:' $directory/*.yaml)"
+done
+[ ! -x /sbin/ifup ] ||
+  print_lines network "$(grep -lsE '^\s*iface\s.*\s(static|dhcp|auto)\b' /etc/network/interfaces /etc/network/interfaces.d/*)"
 # What the scheduled jobs save. Only a job has a timer of the same name.
 for timer in /etc/systemd/system/*.timer; do
   job=${timer%.timer}.service
@@ -79,12 +96,14 @@ done
 
 kernel=$(uname -r)
 echo "kernel $kernel"
-echo "kernels $(for image in /boot/vmlinuz-*; do [ ! -f "$image" ] || printf '%s ' "${image#/boot/vmlinuz-}"; done)"
+printf 'kernels '
+for image in /boot/vmlinuz-*; do [ ! -f "$image" ] || printf '%s ' "${image#/boot/vmlinuz-}"; done
+echo
 # An update may keep the kernel's name. The header of an x86 image has the name, and the build as `uname -v` prints it.
 header_has() { head -c 65536 "/boot/vmlinuz-$kernel" 2>/dev/null | grep -aqF -e "$1"; }
 if [ -e "/boot/vmlinuz-$kernel" ] && header_has "$kernel (" && ! header_has "$(uname -v)"; then echo 'reboot kernel'; fi
 
-shift 2
+shift 3
 secrets=0 certificates=0
 while :; do
   case ${1-} in

@@ -9,6 +9,8 @@ final class InstallOptions {
   var isPartial: Bool = false
   /// The digest that the bundle's manifest must have (`--release`).
   var expectedDigest: String?
+  /// When an `attest` began that found the active release intact, in nanoseconds since 1970 (`--attested-at`).
+  var attestationTime: Int?
   /// The directory with the secrets that the bundle names but does not contain (`--secrets`).
   var secretsDirectory: String?
   /// The sequence that may be installed although a higher one was active (`--allow-downgrade`).
