@@ -29,8 +29,8 @@ public enum DataRules {
       A member of a formed cluster starts empty and gets its data from its peers, so none would get any. The backups \
       of the empty cluster would then displace those with the data.
       """,
-    example: "fleet: {schema: 1, name: registry, formed: true}  # all machines are new",
-    instead: "fleet: {schema: 1, name: registry}  # until `deploy --restore` has succeeded")
+    example: "fleet: {schema: 1, name: registry, imagegen: 0.6.0, formed: true}  # all machines are new",
+    instead: "fleet: {schema: 1, name: registry, imagegen: 0.6.0}  # until `deploy --restore` has succeeded")
 
   public static let all: [Rule] = [leftBehind, notRestored, lostCluster]
 }

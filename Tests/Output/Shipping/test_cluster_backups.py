@@ -75,6 +75,13 @@ class ClusterBackups(ShopCase):
         self.add("services/db.yaml", "has-data: false")
         self.assertEqual((self.saved(), self.warnings()), (["/var/lib/app"], []))
 
+    def test_a_package_that_is_a_member_has_to_name_its_data(self):
+        self.write("profiles/shop/services/db.yaml", "service: db\nexisting-unit: etcd\nports: {raft: {tcp: 2380, from: [peers]}}\n")
+        self.assertRegex(str(self.warnings()), "PR145.*db names no directory")
+        self.add("services/db.yaml", "state: {data: {path: etcd}}")
+        self.follow("PR151", "reads the files of db", "STOP")
+        self.assertEqual((self.saved(), self.warnings()), (["/var/lib/app", "/var/lib/etcd"], []))
+
     def test_only_a_voter_needs_a_backup_of_its_own(self):
         self.set("STOP: db")
         self.add_node("db4", 14, "db")

@@ -164,7 +164,7 @@ class App(UserCase):
         self.assertIn("use one of: shop", self.type("imagegen lab exec shpo -- id", 1))
         suggestion = self.type("imagegen lab exec web1 -- id", 1).split("`")[1]
         self.assertIn("uid=0(root)", self.type(suggestion.replace("COMMAND", "id")))
-        self.assertIn("uid=0(root)", self.type(self.type("imagegen lab exec web1 id", 2).split("`")[1]))
+        self.assertIn("uid=0(root)", self.type(self.type("imagegen lab exec web1 id", 127).split("`")[1]))
         self.type("imagegen init profiles/other")
         self.addCleanup(self.type, "git clean -qfd profiles")
         self.assertIn("the lab runs the fleet shop, and not other", self.type("imagegen lab deploy other --yes", 1))

@@ -31,18 +31,20 @@ struct BackupCheck {
         checkIsStopped(service)
       }
     }
-    for service in node.services where !scopes.isEmpty && mayHaveModuleData(service) {
+    for service in node.services where !scopes.isEmpty && mayHaveUnnamedData(service) {
       checkUnnamedData(of: service, scopes: scopes)
     }
   }
 
   private var standardBackup: Service? { job?.service }
 
-  /// Returns whether the service is a NixOS module about whose data the profile says nothing.
+  /// Returns whether the profile says nothing about the data of a NixOS module, or of a package's cluster member.
   ///
   /// Modules depend on each other outside the profiles, so even a database may have no dependants there.
-  private func mayHaveModuleData(_ service: Service) -> Bool {
-    guard node.target.isNixOS, let unit = service.existingUnit?.value else { return false }
+  private func mayHaveUnnamedData(_ service: Service) -> Bool {
+    guard node.target.isNixOS || node.replicates(service), let unit = service.existingUnit?.value else {
+      return false
+    }
     let isStateless = Self.statelessModuleUnits.contains(unit) || unit.hasSuffix("-exporter.service")
     return !isStateless && service.declaresData == nil && !service.hasData && service.restoreTask == nil
   }

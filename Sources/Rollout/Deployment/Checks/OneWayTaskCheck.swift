@@ -19,9 +19,12 @@ struct OneWayTaskCheck {
     for step in plan.orderedSteps where step.changesRelease {
       let stamps = step.newTaskStamps
       // The installer also knows releases that came without a record, whereas the history also covers NixOS.
+      // Only a NixOS node itself knows whether a package of a task differs.
+      let isDowngrade = stamps.sequence < step.currentRelease?.sequence ?? 0
       let tasks =
         (step.bundlePreview?.plan?.bypassedTasks ?? [])
         + stamps.oneWayTasks(bypassedAfter: step.answer?.history.taskStamps ?? [])
+        + (isDowngrade ? step.systemPreview?.oneWayTasks ?? [] : [])
       for task in tasks where !hasMoved(task, from: step.node) && reportedTasks.insert(task).inserted {
         report.merge(
           step.node.finding(

@@ -30,7 +30,7 @@ enum LabCommand {
       var words: [String] = GivenWords.all
       if let noun = words.firstIndex(of: "lab") { words.remove(at: noun) }
       throw try enter(lab, words: words)
-    case "lab exec": throw try execute(arguments, in: lab)
+    case "lab exec": throw try execute(session, in: lab)
     case "lab forward": throw try forward(session)
     case "lab wire": try delayPackets(arguments)
     case "lab down" where arguments.operands.isEmpty:
@@ -192,11 +192,10 @@ enum LabCommand {
     return selection.parts.contains { $0.context.fleet.services[service] != nil }
   }
 
-  private static func execute(_ arguments: ParsedArguments, in lab: Lab) throws(CommandFailure)
-    -> CommandFailure
-  {
+  private static func execute(_ session: Session, in lab: Lab) throws(CommandFailure) -> CommandFailure {
+    let arguments = session.arguments
     guard let host = try lab.hosts(named: arguments.values("on")).last else {
-      try requireProgramInsteadOfHost(in: arguments.operands, lab: lab)
+      if let advice = adviceForHostName(in: arguments.operands, lab: lab) { session.tell(advice) }
       return .environment(HostProgram.replace(by: lab.visit(arguments.operands)))
     }
     guard lab.process(of: host) != nil else {
@@ -206,15 +205,14 @@ enum LabCommand {
     return .environment(HostProgram.replace(by: lab.console(of: host, arguments.operands)))
   }
 
-  /// Throws if a command begins with the name of a host, and this machine has no such program.
-  private static func requireProgramInsteadOfHost(in command: [String], lab: Lab) throws(CommandFailure) {
+  /// Returns advice if a command begins with the name of a host, and this machine has no such program.
+  private static func adviceForHostName(in command: [String], lab: Lab) -> String? {
     guard let name = command.first, lab.hosts.contains(where: { $0.description == name }),
       HostProgram.find(name) == nil
-    else { return }
+    else { return nil }
     let hostCommand = command.count > 1 ? command.dropFirst().map(shellWord) : ["COMMAND"]
-    throw .usage(
-      "\(name) is a host, not a program",
-      help: "run `\(OfferedCommand(.labExec, ["--on", name, "--"] + hostCommand))`")
+    return
+      "\(name) is a host, not a program; run `\(OfferedCommand(.labExec, ["--on", name, "--"] + hostCommand))`"
   }
 
   private static func forward(_ session: Session) throws(CommandFailure) -> CommandFailure {

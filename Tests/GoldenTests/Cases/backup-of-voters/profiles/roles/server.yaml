@@ -1,0 +1,2 @@
+role: server
+services: [store, web, backup]
