@@ -83,9 +83,9 @@ class ServerCase(ProjectCase):
 
 
 class BackupCase(ServerCase):
-    def write_shop(self, version="0.6.0", services=(), module="", **settings):
+    def write_shop(self, version="0.6.0", services=(), module=""):
         """Writes the node `web` with an app, PostgreSQL and the service of `init --backup`. Returns what `init` says."""
-        self.write_fleet(version, secrets={"backup-repository": {"kind": "given"}, "backup-password": {"kind": "password"}}, **settings)
+        self.write_fleet(version, secrets={"backup-repository": {"kind": "given"}, "backup-password": {"kind": "password"}})
         self.write_service("postgresql", **{"existing-unit": "postgresql.service"})
         self.write_service("shop", state={"data": "1GiB"}, requires=["postgresql.ready"], **APP)
         self.write_node("web", services=["postgresql", "shop"])
@@ -93,9 +93,10 @@ class BackupCase(ServerCase):
         self.write_node("web", services=["backup", "postgresql", "shop", *services], module=f"services.postgresql.enable = true; {module}")
         return steps
 
-    def write_debian_node(self):
+    def write_debian_node(self, *services):
         self.write_service("wiki", program={"server": {"path": "/usr/bin/wiki"}}, command=[{"program": "server"}], state={"data": "1GiB"})
-        self.write("nodes/old.yaml", {"node": "old", **self.card("old"), "target": {"distribution": "debian", "version": "13"}, "services": ["wiki"]})
+        target = {"distribution": "debian", "version": "13", "nixos": None}
+        self.write("nodes/old.yaml", {"node": "old", **self.card("old"), "target": target, "services": ["wiki", *services]})
 
     def write_starter(self):
         """Replaces the fleet with that of `init --nixos --backup`, and returns what `init` says."""

@@ -20,6 +20,8 @@ class Starters(BackupCase):
         self.write_debian_node()
         self.assertIn("add backup to the `services` of old, web", self.write_shop())
         self.assertEqual(self.packages(), "restic, ca-certificates, jq, sqlite3")
+        self.write_debian_node("backup")
+        self.assertNotIn("PR145", self.build())
 
     def test_a_new_fleet_has_a_database_to_save_and_says_how_its_node_starts(self):
         steps = self.write_starter()

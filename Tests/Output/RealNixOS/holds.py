@@ -22,6 +22,7 @@ class Holds(BackupCase, EvaluatedCase):
     def test_a_mixed_fleet_of_an_earlier_version_has_the_backups_programs(self):
         self.write_debian_node()
         self.write_shop("0.4.0")
+        self.write_debian_node("backup")
         self.assertEqual(self.held_units(), SHOP_UNITS)
         names = self.evaluate_nodes("map lib.getName config.environment.systemPackages", ["web"])["web"]
         self.assertLessEqual({"jq", "nss-cacert", "restic", "sqlite"}, set(names))
@@ -35,10 +36,13 @@ class Holds(BackupCase, EvaluatedCase):
 
     def test_a_member_that_has_peers_runs_only_in_a_formed_cluster(self):
         self.write_service("store", state={"data": "1GiB"}, **APP)
+        self.write_shop()
+        module = "services.postgresql.enable = true;"
+        self.write_node("web", services=["backup", "postgresql", "shop", "store"], mode="bootstrap", module=module)
         for name in ("second", "third"):
-            self.write_node(name, services=["store"])
-        self.write_shop(services=["store"], groups={"store": {"service": "store", "voters": ["web", "second", "third"]}})
-        for is_formed in (True, False):
+            self.write_node(name, services=["store"], mode="bootstrap")
+        self.write("fleet.yaml", (self.profiles / "fleet.yaml").read_text() + "groups: {store: {service: store, voters: [web, second, third]}}\n")
+        for is_formed in (False, True):
             fleet = (self.profiles / "fleet.yaml").read_text()
             self.write("fleet.yaml", re.sub(r"  schema: 1\n(  formed: .*\n)?", f"  schema: 1\n  formed: {str(is_formed).lower()}\n", fleet))
             self.assertEqual("store.service" in self.held_units(), not is_formed)
