@@ -156,6 +156,7 @@ import Testing
   @Test(.requires(.nix)) func `Instances of a template are wanted, the template is not`() throws {
     var node = Fixture.node()
     node.services[0].instances = [written("a", "instance-a"), written("b c", "instance-b")]
+    node.services[0].escapedInstances = ["a", "b\\x20c"]
     var unit = Fixture.units[0]
     unit.name = "chainfire@.service"
     let tool = try NixTool()

@@ -141,6 +141,7 @@ struct Fixture {
     services.append(try service("k8shost", preset: "container-host", user: "root"))
     var worker = try service("worker", type: .exec)
     worker.instances = [sourced("a"), sourced("b-c")]
+    worker.escapedInstances = ["a", "b\\x2dc"]
     worker.state = [StateDirectory(name: try name("data"), path: sourced("worker"), size: nil)]
     services.append(worker)
     var node = try node(services)
