@@ -36,9 +36,8 @@ import Testing
         answer() { case $(tr -d '\\0') in *'echo "architecture'*) cat "answers/$node" ;; esac; }
         script=$(head -c "$(echo "$*" | sed 's/.*head -c \\([0-9]*\\).*/\\1/')")
         case $script in
-          # The shell that serves several scripts is the real one, but for what it starts. That reads a script of a
-          # stated size, or all that it is given.
-          *script_size*) sh() { if [ $# = 4 ]; then head -c "$4" | answer; else answer; fi; }; eval "$script" ;;
+          # The shell that serves several scripts is the real one, but it answers them instead of running them.
+          *script_size*) serve() { printf %s "$1" | answer; }; eval "$(printf %s "$script" | sed 's/; eval /; serve /')" ;;
           *) eval "$(printf '%s\\n' "$script" | sed -n 2p)"; { printf %s "$script"; cat; } | answer ;;
         esac
         """)
