@@ -32,5 +32,15 @@ public enum DataRules {
     example: "fleet: {schema: 1, name: registry, imagegen: 0.6.0, formed: true}  # all machines are new",
     instead: "fleet: {schema: 1, name: registry, imagegen: 0.6.0}  # until `deploy --restore` has succeeded")
 
-  public static let all: [Rule] = [leftBehind, notRestored, lostCluster]
+  public static let restoredVoters: Rule = .init(
+    "RO201", "too-many-restored-voters", .warning,
+    finds: "A restore of voters after which their group has more members than a bare majority.",
+    why: """
+      The voters' snapshots are from different times. Older members can outvote the newest, and the members can then \
+      disagree for good. A bare majority has to elect the member with the newest data.
+      """,
+    example: "imagegen deploy registry --restore",
+    instead: "imagegen deploy node02 node03 --restore --without node01")
+
+  public static let all: [Rule] = [leftBehind, notRestored, lostCluster, restoredVoters]
 }

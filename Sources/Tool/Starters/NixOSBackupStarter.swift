@@ -22,13 +22,18 @@ public enum NixOSBackupStarter {
     ]
   }
 
-  /// Returns the steps that the backup needs besides those of the starter fleet.
+  /// Returns the step that must come before `imagegen secrets`, which refuses a secret without a value.
+  public static func firstStep(fleet: String, place: [String]) -> String {
+    let command = OfferedCommand(.secretsSet, ["\(fleet)/\(BackupService.repository)"] + place)
+    return "next, run `\(command)` to say where the backups go"
+  }
+
+  /// Returns the steps that the backup needs after those of the starter fleet.
   ///
   /// - Parameter place: Options that name directories, as a shell reads them.
   public static func nextSteps(fleet: String, place: [String]) -> [String] {
     [
-      "before you install \(node), run `\(OfferedCommand(.secretsSet, ["\(fleet)/\(BackupService.repository)"] + place))`",
-      "once it is installed, its services with data wait for you; run:",
+      "once \(node) is installed, its services with data wait for you; run:",
       "  \(OfferedCommand(.deploy, [fleet, "--start-empty"] + place))",
     ] + BackupService.firstRuns(.run, on: [node], of: fleet, place: place)
       + BackupService.advice(for: fleet, place: place)

@@ -35,13 +35,14 @@ class UninspectedProcess(ShopCase):
         environment = {"PATH": "/usr/bin:/usr/sbin", "NODE": "web1", "DIRECTORIES": "/var/lib/shop", "KEEP": "--keep-last 1",
                        "RESTIC_REPOSITORY": "/var/cache/repository", "RESTIC_PASSWORD": "password", "SKIP": "/postgresql/main.sql"}
         result = subprocess.run(["unshare", "--mount", "--net", "--pid", "--fork", "--mount-proc", "bash", "-c", RUN, script, str(user), change],
-                                env=environment, capture_output=True, text=True, check=True)
+                                env=environment, input="", capture_output=True, text=True, check=True)
         status, snapshots = result.stdout.splitlines()
         self.assertRegex(result.stderr, "cannot see which files .* has open")
         return int(status), [snapshot["tags"] for snapshot in json.loads(snapshots)], result.stderr
 
     def test_one_that_cannot_write_there_leaves_the_snapshot_complete(self):
-        self.assertEqual(self.save(900, "echo other >pages")[:2], (0, [["complete"]]))
+        status, tags, log = self.save(900, "echo other >pages")
+        self.assertEqual((status, tags), (0, [["complete"]]), log)
 
     def test_appended_and_replaced_files_leave_it_complete(self):
         self.assertEqual(self.save(901, "echo more >>log; echo other >new; mv new pages")[:2], (0, [["complete"]]))

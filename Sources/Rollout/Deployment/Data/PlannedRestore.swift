@@ -65,7 +65,8 @@ struct PlannedRestore: Sendable {
     guard !overwriteReport.hasErrors else { return overwriteReport }
 
     let restoredDirectories = scope.directories.filter(pendingData.contains)
-    let readOnlyDirectories = node.profile.dataScopes { _ in true }.flatMap(\.directories).filter { directory in
+    let readOnlyDirectories = node.profile.dataScopes { _ in true }.flatMap(\.directories).filter {
+      directory in
       !restoredDirectories.contains { ($0 + "/").hasPrefix(directory + "/") }
     }
     let taskReport = await context.runTask(

@@ -43,10 +43,12 @@ enum InitCommand {
     tell(files, of: new, session)
     ignore(session)
     let folder = shellWord(new.folder)
+    let place = profilesOption(for: new.folder).map(shellWord)
     if session.arguments.flag("nixos") {
-      let fleet = [new.name] + profilesOption(for: new.folder).map(shellWord)
+      let fleet = [new.name] + place
       session.tell("next, put your SSH public key into \(folder)/fleet.yaml: nobody else can log in")
       session.tell("next, describe your machines in \(folder)/nodes")
+      if hasBackup { session.tell(NixOSBackupStarter.firstStep(fleet: new.name, place: place)) }
       session.tell(
         "next, run `\(OfferedCommand(.secrets, fleet))` to create the host keys and the release key")
       session.tell("next, run `\(OfferedCommand(.pin, fleet))` to lock nixpkgs and disko")
@@ -54,10 +56,7 @@ enum InitCommand {
     session.tell(
       "next, run `imagegen check --profiles \(folder)` and `\(imagegen: .build, "--all", "--profiles", folder)`"
     )
-    if hasBackup {
-      let place = profilesOption(for: new.folder).map(shellWord)
-      NixOSBackupStarter.nextSteps(fleet: new.name, place: place).forEach(session.tell)
-    }
+    if hasBackup { NixOSBackupStarter.nextSteps(fleet: new.name, place: place).forEach(session.tell) }
     return .done
   }
 
