@@ -7,7 +7,7 @@ import re
 
 from backups import BackupCase
 from hosts import retarget
-from lab import NODES, ROOT, Lab, eventually
+from lab import NODES, ROOT, Lab, eventually, offered_command
 from projects import COMMIT
 from witness import PlainEtcd, Witness, works
 
@@ -134,8 +134,11 @@ class LostCluster(ClusterCase):
         self.assertEqual([self.tags(node) for node in NODES], [["complete"] * 2] * 3)
 
         self.replace_hosts(*NODES)
-        self.assertRegex(self.type("! imagegen lab deploy registry --restore --yes"), "(?s)RO200.*Restore a whole cluster")
-        self.replace("fleet.yaml", " formed: true,", "")
+        refusal = self.type("! imagegen lab deploy registry --restore --yes")
+        self.assertRegex(refusal, "(?s)RO200.*Restore a whole cluster")
+        self.replace("fleet.yaml", "formed: true", re.search("without the data, set `(.*?)`", refusal)[1])
+        self.type(offered_command(refusal, "--start-empty").replace("--yes", "--dry-run"))
+        self.replace("fleet.yaml", " formed: false,", "")
         majority, others = re.findall("(?s)```sh\n(.*?)```", BACKUPS.split("## Restore a whole cluster")[1].split("\n## ")[0])
         self.assertRegex(self.type("imagegen lab deploy registry --restore --dry-run"), "(?s)RO201.*restore only 2 voters")
         self.assertNotIn("RO201", self.type(majority.replace("imagegen", "imagegen lab").strip() + " --dry-run"))
@@ -149,6 +152,18 @@ class LostCluster(ClusterCase):
         self.assertEqual(restored, [restored[0]] * 3)
         self.assertEqual(acknowledged - restored[0], set())
         self.assertIn("saved snapshot", self.type("imagegen lab run node01 save"))
+
+
+class AcceptedOutage(ClusterCase):
+    def test_a_voter_of_a_group_in_interrupt_stops_although_another_is_down(self):
+        self.form()
+        self.configure("INTERRUPT: kv")
+        self.type("imagegen lab deploy registry --yes")
+        self.on("systemctl stop kv", "node02")
+        self.start_job("node01")
+        result, log = self.end_job("node01")
+        self.assertEqual((result, self.tags("node01")), ("success", ["complete"]), log)
+        self.assertIn("/var/lib/kv/member/snap/db", self.restic("node01", "ls latest"))
 
 
 class MissingVoter(ClusterCase):

@@ -69,9 +69,10 @@ describe_missing_voters() {
 
 # spare_group GROUP REASON: takes the units that would stop its voter out of STOP, and their data out of the snapshot.
 spare_group() {
-  local name remaining='' spared directory
+  local name stopped remaining='' spared directory
   for name in $STOP; do
-    [[ $(groups_stopped_with "$name") =~ (^|$'\n')$1($|$'\n') ]] || { remaining+=" $name" && continue; }
+    stopped=$(groups_stopped_with "$name")
+    [[ $stopped =~ (^|$'\n')$1($|$'\n') ]] || { remaining+=" $name" && continue; }
     # shellcheck disable=SC2046  # These are lists of units.
     spared=$(cluster_fact '.directories[$ARGS.positional[]][]?' --args $(parts_of "$name") $(group_fact "$1" '.units[]'))
     while read -r directory; do [[ -z $directory ]] || omit "$directory"; done <<<"$spared"

@@ -24,12 +24,15 @@ struct LostClusterCheck {
   /// Returns the finding that all voters of a formed group would start empty, as each expects the data from the others.
   private func emptyClusterFinding(for group: QuorumGroup) -> Diagnostic? {
     guard group.voters.allSatisfy({ startsEmpty(group.service.value, on: $0.value) }) else { return nil }
+    // While the fleet is formed, every voter with a join step waits for a leader that does not exist.
+    let joins = plan.steps.values.contains { $0.node.service(of: group)?.joinUnit != nil }
+    let preparation = joins ? "set `formed: false` in fleet.yaml and " : ""
     return Diagnostic(
       DataRules.lostCluster,
       "no voter of \(group.name.value) has its data, and a member of a formed cluster is never restored",
       at: fleet.model.formed.span,
       help: Self.manualAdvice
-        + "; or, to start without the data, run `\(fleet.suggestions.retry(with: .startEmpty))`",
+        + "; or, to start without the data, \(preparation)run `\(fleet.suggestions.retry(with: .startEmpty))`",
       severity: fleet.model.compatibility.severity(of: DataRules.lostCluster))
   }
 
