@@ -62,6 +62,8 @@ extension Compatibility {
     case pathOfExistingUnits
     case savedClusterMembers
     case majorityBeforeBackup
+    case homeInState
+    case executableState
   }
 
   /// A row of the table that `imagegen explain fleet.imagegen` prints.
@@ -269,6 +271,19 @@ extension Compatibility.Change {
         situation: "A backup would stop a voter that its group cannot spare",
         before: "it saves the other data and succeeds, with a warning",
         after: "it saves the other data and fails")
+    case .homeInState:
+      .init(
+        since: "0.6.0",
+        situation:
+          "The `HOME` of a generated service with `state`, unless it runs as root or its account has a home",
+        before: "`/`, or not set",
+        after: "its first state directory")
+    case .executableState:
+      .init(
+        since: "0.6.0",
+        situation: "A file in the `state` of a service without `user`, on systemd 257 or later",
+        before: "cannot be executed",
+        after: "can be executed, except in `network-daemon`")
     }
   }
 }

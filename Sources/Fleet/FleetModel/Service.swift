@@ -135,6 +135,9 @@ public struct Service: Sendable {
   public var container: Container? { if case .container(let container) = kind { container } else { nil } }
   public var isFilesOnly: Bool { if case .files = kind { true } else { false } }
 
+  /// Whether its unit is a `.service`. A timer, socket, path or mount has no process that settings could apply to.
+  public var hasProcess: Bool { !isFilesOnly && existingUnit?.value.hasSuffix(".service") != false }
+
   /// Those of the service and of its tasks.
   public var allSecretVariables: [SecretVariable] {
     (secretEnvironment?.variables ?? []) + tasks.flatMap(\.secretVariables)
@@ -500,36 +503,5 @@ public struct RawDirective: Sendable {
     self.section = section
     self.key = key
     self.value = value
-  }
-}
-
-/// A service's sandbox: a preset, and what is different.
-public struct Sandbox: Sendable {
-  /// A deviation from the preset, with its reason.
-  public struct Exception: Sendable {
-    /// The directive.
-    public var directive: Sourced<String>
-    /// Its value here; several lines where the directive is a list.
-    public var values: [Sourced<String>]
-    /// Why.
-    public var reason: Sourced<String>
-
-    /// Makes an exception.
-    public init(directive: Sourced<String>, values: [Sourced<String>], reason: Sourced<String>) {
-      self.directive = directive
-      self.values = values
-      self.reason = reason
-    }
-  }
-
-  /// The preset's name: a row of `Hardening`.
-  public var preset: Sourced<String>
-  /// In order of directive.
-  public var exceptions: [Exception]
-
-  /// Makes a sandbox.
-  public init(preset: Sourced<String>, exceptions: [Exception]) {
-    self.preset = preset
-    self.exceptions = exceptions
   }
 }

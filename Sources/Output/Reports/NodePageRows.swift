@@ -211,7 +211,7 @@ struct NodePageRows {
     node.services.flatMap { service in
       service.sandbox.exceptions.map { exception -> [HTML.Cell] in
         [
-          .code(service.name.value.description), .code(exception.directive.value),
+          .code(service.name.value.description), .code(exception.key),
           .code(exception.values.map(\.value).joined(separator: " ")),
           .words(exception.reason.value),
         ]

@@ -20,8 +20,8 @@ public enum Hardening {
   /// The preset of that name.
   public static func preset(named name: String) -> Preset? { presets.first { $0.name == name } }
 
-  /// The directives of a sandbox, in order of name: the preset's, what privileged ports need, and the
-  /// exceptions in place of either.
+  /// The directives of a sandbox, in order of name: the preset's, what privileged ports need, and what
+  /// the exceptions make of both.
   ///
   /// An unknown preset is reported and read as `network-daemon`.
   public static func directives(
@@ -41,17 +41,16 @@ public enum Hardening {
         ))
     }
     checkAccount(identity, preset, sandbox.preset, &report)
-    var directives = preset.directives
-    let privileged = ports.first { $0.number.value.isPrivileged && $0.socket == nil }?.number
-    guard privileged != nil || !sandbox.exceptions.isEmpty else { return Checked(directives, report) }
-    if let privileged { grantPort(privileged, to: identity, &directives) }
-    for exception in sandbox.exceptions {
-      apply(exception, &directives, &report)
-    }
-    if let privileged, !sandbox.exceptions.isEmpty {
-      checkPort(privileged, identity, sandbox, directives, &report)
-    }
-    return Checked(sorted(directives), report)
+    let port = ports.first { $0.number.value.isPrivileged && $0.socket == nil }?.number
+    guard port != nil || !sandbox.exceptions.isEmpty else { return Checked(preset.directives, report) }
+    var lines = SandboxLines(preset.directives, isRoot: identity.isRoot)
+    if let port { lines.grant(.bindService, origin: port.origin) }
+    let exceptions = ExceptionSyntax.validExceptions(in: sandbox, reportingTo: &report)
+    var application = ExceptionApplication(to: lines, preset: preset)
+    application.apply(exceptions)
+    report.merge(application.report)
+    if let port { checkPort(port, in: application.lines, exceptions: exceptions, &report) }
+    return Checked(application.lines.sortedDirectives, report)
   }
 
   /// Returns whether a service with this sandbox starts containers that have to outlive its restarts.
@@ -85,82 +84,26 @@ public enum Hardening {
         at: name.span, help: "set `user: root`, or choose another preset"))
   }
 
-  /// Binding a port below 1024 takes CAP_NET_BIND_SERVICE in the user namespace that owns the
-  /// network: the initial one, so `PrivateUsers=` has to go (capabilities(7), user_namespaces(7)).
-  private static func grantPort(
-    _ port: Sourced<PortNumber>, to identity: Identity, _ directives: inout [UnitFile.Directive]
-  ) {
-    let capability = "CAP_NET_BIND_SERVICE"
-    if directives.contains(where: { $0.key == "CapabilityBoundingSet" && !$0.value.hasPrefix("~") }) {
-      directives.append(UnitFile.Directive("CapabilityBoundingSet", capability, port.origin))
-    }
-    if !identity.isRoot {
-      directives.append(UnitFile.Directive("AmbientCapabilities", capability, port.origin))
-    }
-    for index in directives.indices where directives[index].key == "PrivateUsers" {
-      directives[index] = UnitFile.Directive("PrivateUsers", "no", port.origin)
-    }
-  }
-
-  private static func apply(
-    _ exception: Sandbox.Exception, _ directives: inout [UnitFile.Directive], _ report: inout Report
-  ) {
-    let name = exception.directive.value
-    guard SandboxDirectives.known.contains(name) else {
-      let near = Suggestion.nearest(to: name, in: SandboxDirectives.names)
-      report.add(
-        Diagnostic(
-          HardeningRules.unknownDirective, "`\(name)` is not a sandbox directive",
-          at: exception.directive.span,
-          help: near.map { "did you mean `\($0)`?" }
-            ?? "put other directives under `unit`"))
-      return
-    }
-    if exception.reason.value.utf8.allSatisfy({ $0 <= 0x20 }) {
-      report.add(
-        Diagnostic(
-          HardeningRules.missingReason, "the exception for `\(name)` has no reason",
-          at: exception.reason.span ?? exception.directive.span, help: "state why the service needs it"))
-    }
-    for value in exception.values where value.value.utf8.contains(where: { $0 < 0x20 || $0 == 0x7f }) {
-      report.add(
-        Diagnostic(
-          HardeningRules.badValue, "a value of `\(name)` contains a control character",
-          at: value.span ?? exception.directive.span, help: "use a list for several values"))
-      return
-    }
-    if directives.filter({ $0.key == name }).map(\.value) == exception.values.map(\.value) {
-      report.add(
-        Diagnostic(
-          HardeningRules.emptyException, "`\(name)` has the same value in the preset",
-          at: exception.directive.span, help: "remove the exception"))
-    }
-    directives.removeAll { $0.key == name }
-    directives += exception.values.map { UnitFile.Directive(name, $0.value, $0.origin) }
-  }
-
   private static func checkPort(
-    _ port: Sourced<PortNumber>, _ identity: Identity, _ sandbox: Sandbox,
-    _ directives: [UnitFile.Directive], _ report: inout Report
+    _ port: Sourced<PortNumber>, in lines: SandboxLines, exceptions: [Sandbox.Exception],
+    _ report: inout Report
   ) {
-    let key = identity.isRoot ? "CapabilityBoundingSet" : "AmbientCapabilities"
-    guard let exception = sandbox.exceptions.first(where: { $0.directive.value == key }),
-      !(identity.isRoot && exception.values.isEmpty),
-      !exception.values.contains(where: {
-        $0.value.contains("CAP_NET_BIND_SERVICE") != $0.value.hasPrefix("~")
-      })
+    let settings = lines.settings
+    let capability = Capability.bindService.name
+    let isBounded = settings.capabilities.contains(capability)
+    guard !isBounded || !(lines.isRoot || settings.ambientCapabilities.contains(capability)) else { return }
+    let keys = isBounded ? ["AmbientCapabilities"] : ["CapabilityBoundingSet", "AmbientCapabilities"]
+    guard let exception = keys.lazy.compactMap({ key in exceptions.last { $0.directive.value == key } }).first
     else { return }
     report.add(
       Diagnostic(
-        HardeningRules.privilegedPort, "the exception for `\(key)` removes CAP_NET_BIND_SERVICE",
+        HardeningRules.privilegedPort,
+        "the exception for `\(exception.directive.value)` removes \(capability)",
         at: exception.directive.span,
         related: port.span.map { [Label("this port needs it", at: $0)] } ?? [],
-        help: "add CAP_NET_BIND_SERVICE, or use port 1024 or higher"))
-  }
-
-  /// By name; lines of one directive stay as they are, as later ones change what earlier ones said.
-  private static func sorted(_ directives: [UnitFile.Directive]) -> [UnitFile.Directive] {
-    directives.sorted { $0.key < $1.key }
+        help: exception.operation == .remove
+          ? "take \(capability) out of the exception, or use port 1024 or higher"
+          : "add \(capability), or use port 1024 or higher"))
   }
 }
 

@@ -69,9 +69,49 @@ public enum HardeningRules {
     instead: "fleet: {schema: 1, name: cluster, imagegen: \(ToolVersion.number)}",
     ignoreWhen: "The service starts no containers itself.")
 
+  static let droppedItems: Rule = .init(
+    "PR088", "sandbox-exception-drops-items", .warning,
+    finds: "A sandbox exception that replaces a list of the preset, and so drops some of its items.",
+    why: """
+      A plain value is the whole list. A service whose filter allows only `@chown` ends without a message, and one \
+      whose filter only denies `@mount` may make every other call.
+      """,
+    example: "except: {SystemCallFilter: {value: \"@chown\", reason: \"…\"}}",
+    instead: "except: {SystemCallFilter+: {value: \"@chown\", reason: \"…\"}}",
+    ignoreWhen: "You mean to replace the list. Write `SystemCallFilter=` to say so.")
+
+  static let impossibleOperation: Rule = .init(
+    "PR089", "sandbox-exception-operator",
+    finds:
+      "A `+` or `-` on a directive that is no list, the removal of a missing item, or a list that is replaced twice.",
+    why: "The sandbox would not be the one that the profile describes.",
+    example: "except: {PrivateDevices-: {value: yes, reason: \"opens /dev/kvm\"}}",
+    instead: "except: {PrivateDevices: {value: no, reason: \"opens /dev/kvm\"}}")
+
+  static let cancelledSetting: Rule = .init(
+    "PR170", "sandbox-setting-cancelled", since: "0.6.0",
+    finds: "A sandbox exception or a path in `writes` that another setting of the unit cancels.",
+    why: """
+      systemd loads the unit without a message, and the service stays restricted. A service without `user` has \
+      DynamicUser=, which implies six restrictions. It is a warning unless fleet.yaml says `imagegen: 0.6.0` or later.
+      """,
+    example: "sandbox: {except: {PrivateTmp: {value: no, reason: \"shares /tmp\"}}}",
+    instead: "user: app\nsandbox: {except: {PrivateTmp: {value: no, reason: \"shares /tmp\"}}}")
+
+  static let restrictedWithoutSandbox: Rule = .init(
+    "PR171", "no-sandbox-without-user", .warning,
+    finds: "The preset `none` for a service without `user`.",
+    why: """
+      DynamicUser= still makes the file system read-only, gives the service a /tmp of its own, and forbids new \
+      privileges. A program that fails here may therefore still be stopped by a restriction.
+      """,
+    example: "sandbox: {preset: none}",
+    instead: "user: app\nsandbox: {preset: none}",
+    ignoreWhen: "You want these restrictions, and no others.")
+
   /// All of them, in order of code.
   public static let all: [Rule] = [
     unknownPreset, unknownDirective, missingReason, badValue, needsRoot, emptyException, privilegedPort,
-    restrictedContainers,
+    restrictedContainers, droppedItems, impossibleOperation, cancelledSetting, restrictedWithoutSandbox,
   ]
 }

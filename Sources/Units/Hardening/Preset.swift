@@ -227,5 +227,6 @@ extension Preset {
     "first-boot-step", "a first-boot step that sends HTTPS requests, writes its marker file and exits")
 
   /// For programs whose unit the profile writes in full.
-  static let none = Preset("none", "no sandbox", settings: [])
+  static let none = Preset(
+    "none", "no restrictions, except for those of a dynamic user", settings: [])
 }

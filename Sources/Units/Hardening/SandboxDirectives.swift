@@ -19,4 +19,32 @@ enum SandboxDirectives {
     """.split(whereSeparator: { $0 == " " || $0 == "\n" }).map(String.init)
 
   static let known = Set(names)
+
+  /// How the lines of a list add up.
+  enum ListKind {
+    /// Each word is an item. Without a line, everything is allowed.
+    case filter
+    /// Each word is an item. Without a line, the list is empty.
+    case words
+    /// Each line is an item.
+    case lines
+  }
+
+  /// The directives that are lists.
+  static let listKinds: [String: ListKind] = [
+    "AmbientCapabilities": .words, "BindPaths": .words, "BindReadOnlyPaths": .words,
+    "CapabilityBoundingSet": .filter, "DeviceAllow": .lines, "ExecPaths": .words, "IPAddressAllow": .words,
+    "IPAddressDeny": .words, "IPEgressFilterPath": .lines, "IPIngressFilterPath": .lines,
+    "InaccessiblePaths": .words, "NoExecPaths": .words, "ReadOnlyPaths": .words, "ReadWritePaths": .words,
+    "RestrictAddressFamilies": .filter, "RestrictFileSystems": .filter, "RestrictNamespaces": .filter,
+    "RestrictNetworkInterfaces": .filter, "SecureBits": .words, "SocketBindAllow": .lines,
+    "SocketBindDeny": .lines, "SupplementaryGroups": .words, "SystemCallArchitectures": .filter,
+    "SystemCallFilter": .filter, "SystemCallLog": .words, "TemporaryFileSystem": .words,
+  ]
+
+  /// The lists in which a line that begins with `~` takes items away.
+  static let invertibleLists: Set<String> = [
+    "AmbientCapabilities", "CapabilityBoundingSet", "RestrictAddressFamilies", "RestrictFileSystems",
+    "RestrictNamespaces", "RestrictNetworkInterfaces", "SystemCallFilter",
+  ]
 }

@@ -46,6 +46,11 @@ struct SecuritySettings {
     takeImplied()
   }
 
+  /// Reads the lines of a `[Service]` section.
+  init(directives: [UnitFile.Directive]) {
+    self.init(UnitFile(name: "", sections: [UnitFile.Section("Service", directives)]))
+  }
+
   /// The value that counts: the last one.
   func scalar(_ key: String) -> String? { scalars[key] }
 
@@ -109,6 +114,18 @@ struct SecuritySettings {
     let wanted = SystemCallSet(named: group)
     if calls.isAllowList { return wanted.isDisjoint(with: calls.named) ? 0 : 9 }
     return wanted.isSubset(of: calls.named) ? 0 : 10
+  }
+
+  /// Returns whether `SystemCallFilter=` lets all of these calls pass.
+  func allowsAll(of wanted: SystemCallSet) -> Bool {
+    guard let calls else { return true }
+    return calls.isAllowList ? wanted.isSubset(of: calls.named) : wanted.isDisjoint(with: calls.named)
+  }
+
+  /// Returns whether `SystemCallFilter=` lets at least one of these calls pass.
+  func allowsAny(of wanted: SystemCallSet) -> Bool {
+    guard let calls else { return true }
+    return calls.isAllowList ? !wanted.isDisjoint(with: calls.named) : !wanted.isSubset(of: calls.named)
   }
 
   /// A boolean as systemd reads one.
@@ -211,11 +228,8 @@ struct SecuritySettings {
 
   /// systemd takes away what a directive forbids anyway (unit_patch_contexts).
   private mutating func takeImplied() {
-    for (directive, taken) in [
-      ("PrivateDevices", ["CAP_MKNOD", "CAP_SYS_RAWIO"]), ("ProtectKernelModules", ["CAP_SYS_MODULE"]),
-      ("ProtectKernelLogs", ["CAP_SYSLOG"]), ("ProtectClock", ["CAP_SYS_TIME", "CAP_WAKE_ALARM"]),
-    ] where isOn(directive) {
-      capabilities.subtract(taken)
+    for protection in Protection.all where isOn(protection.directive) {
+      capabilities.subtract(protection.droppedCapabilities)
     }
   }
 

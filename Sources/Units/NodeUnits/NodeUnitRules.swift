@@ -74,6 +74,16 @@ public enum NodeUnitRules {
     instead: "command: [sh, -c, ./migrate && exec ./serve]",
     ignoreWhen: "The image's shell replaces itself with its last command, as that of BusyBox does.")
 
+  static let programInState: Rule = .init(
+    "PR172", "program-in-state", .warning,
+    finds: "A program in the state directory of a service without `user`, where it cannot be executed.",
+    why: """
+      From version 257, systemd mounts a dynamic user's state with `noexec`, and the service fails with 203/EXEC. With \
+      `imagegen: 0.6.0`, only the preset `network-daemon` keeps that protection.
+      """,
+    example: "program: {app: {path: /var/lib/app/server}}\nstate: {data: 1GiB}",
+    instead: "program: {app: {path: /var/lib/app/server}}\nstate: {data: 1GiB}\nuser: app")
+
   static let openToAll = Rule(
     "NX013", "peer-port-open-to-all", .warning,
     finds: """
@@ -87,6 +97,6 @@ public enum NodeUnitRules {
   /// All of them, in order of code.
   public static let all: [Rule] = [
     openToAll, stateOnMountPoint, unwritableValue, oneshotRestart, transientWriter, hiddenFile, enclosedFile,
-    misplacedExec, shellInContainer,
+    misplacedExec, shellInContainer, programInState,
   ]
 }

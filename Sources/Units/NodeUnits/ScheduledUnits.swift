@@ -61,6 +61,7 @@ struct ScheduledUnits {
       "ExecStart", words.joined(separator: " "),
       task.span.map(Origin.profile) ?? origin)
     if launcher == nil { addSurroundings(&lines) }
+    if launcher == nil, task.runner == .service { lines.addExecutableState(of: service, on: node) }
     if let path = task.secretEnvironment {
       lines.addText("EnvironmentFile", path.value.description, path.origin)
     }

@@ -33,11 +33,18 @@ struct ServiceUnit {
 
   /// What the profile adds to a package's unit. The package keeps its say in all that the profile does not set.
   func makeDropIn(_ report: inout Report) -> UnitFile {
-    var (unit, lines): (UnitLines, UnitLines) = (UnitLines(), UnitLines())
+    var unit = UnitLines()
     for uri in service.documentation { unit.addText("Documentation", uri.value, uri.origin) }
     if NetworkNeed.waits(service, on: plan.node) { unit.addNetwork() }
     addDependencies(&unit)
     unit.addMounts(of: service, on: plan.node)
+    var sections = [section("Unit", unit, &report)]
+    if service.hasProcess { sections.append(section("Service", existingServiceLines(), &report)) }
+    return UnitFile(name: service.dropInName, comments: comments, sections: sections)
+  }
+
+  private func existingServiceLines() -> UnitLines {
+    var lines = UnitLines()
     let optional: Set<TargetPath> = addOwnedDirectories(&lines).union(addPreparation(&lines))
     addReload(&lines)
     if let path = service.workingDirectory {
@@ -53,9 +60,7 @@ struct ServiceUnit {
     ]
     where time.span != nil { lines.add(key, time.value.description, time.origin) }
     addLimits(&lines)
-    return UnitFile(
-      name: service.dropInName, comments: comments,
-      sections: [section("Unit", unit, &report), section("Service", lines, &report)])
+    return lines
   }
 
   /// Raw directives come last, so that they win.
@@ -69,7 +74,7 @@ struct ServiceUnit {
   private var comments: [String] {
     [NodeUnits.comment]
       + service.sandbox.exceptions.map { exception in
-        let text = "Sandbox exception \(exception.directive.value): \(exception.reason.value)"
+        let text = "Sandbox exception \(exception.key): \(exception.reason.value)"
         return String(String.UnicodeScalarView(text.unicodeScalars.map { $0.value < 0x20 ? " " : $0 }))
       }
   }
@@ -132,13 +137,14 @@ struct ServiceUnit {
       lines.addText(
         "WorkingDirectory", inRelease(path.value) ?? Self.text(of: path.value, optional), path.origin)
     }
+    lines.addHome(of: service, on: plan.node)
     addEnvironment(&lines)
     addIdentity(&lines)
     addDirectories(&lines, &report)
     lines.addCredentials(service.credentials)
     addStart(&lines, &report)
     addLimits(&lines)
-    addSandbox(&lines, optional: optional, &report)
+    lines.addSandbox(of: service, on: plan.node, optionalPaths: optional, reportingTo: &report)
     // NixOS would stop it before it loads the new unit, and a connection would start the old one again.
     if plan.node.target.isNixOS, let socket = service.ports.lazy.compactMap(\.socket).first {
       lines.add(NodeUnits.stopsIfChanged, "false", socket.address.origin)
@@ -327,28 +333,6 @@ struct ServiceUnit {
 
   private var runsContainers: Bool {
     Hardening.runsContainers(service.sandbox, under: plan.node.compatibility)
-  }
-
-  private func addSandbox(_ lines: inout UnitLines, optional: Set<TargetPath>, _ report: inout Report) {
-    let sandbox = Hardening.directives(
-      for: service.sandbox, identity: service.identity, ports: service.ports,
-      compatibility: plan.node.compatibility)
-    report.merge(sandbox.report)
-    let directives = sandbox.value ?? []
-    lines.add(directives)
-    report.merge(HiddenFiles.report(on: service, in: directives))
-    var isReadOnly = directives.contains { $0.key == "ProtectSystem" && $0.value == "strict" }
-    if case .dynamic = service.identity { isReadOnly = true }
-    for path in service.writablePaths {
-      if isReadOnly { lines.addWord("ReadWritePaths", Self.text(of: path.value, optional), path.origin) }
-      if case .dynamic = service.identity {
-        report.add(
-          Diagnostic(
-            NodeUnitRules.transientWriter,
-            "`\(service.name.value)` writes to \(path.value), but uses DynamicUser=", at: path.span,
-            help: "set `user` for the service, or keep the data in a state directory"))
-      }
-    }
   }
 
   // MARK: [Install]

@@ -62,7 +62,7 @@ struct WrittenDirectories {
   /// Whether tmpfiles.d(5) creates the state of a service without a unit of imagegen's. It has to know the user, and must leave
   /// an existing directory alone unless there is no unit to do that.
   func leavesToTemporaryFiles(_ service: Service) -> Bool {
-    service.isFilesOnly || service.user != nil && usesTemporaryFiles
+    !service.hasProcess || service.user != nil && usesTemporaryFiles
   }
 
   /// Those that a service's unit has to create.

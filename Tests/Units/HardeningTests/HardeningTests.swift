@@ -23,8 +23,10 @@ import Testing
     Sandbox(
       preset: written(preset, 1),
       exceptions: exceptions.enumerated().map { index, exception in
-        Sandbox.Exception(
-          directive: written(exception.0, 10 + index),
+        let directive = String(exception.0.prefix(while: \.isLetter))
+        return Sandbox.Exception(
+          directive: written(directive, 10 + index),
+          operation: .init(rawValue: String(exception.0.dropFirst(directive.count)))!,
           values: exception.1.map { written($0, 20 + index) }, reason: written(reason, 30 + index))
       })
   }
@@ -113,7 +115,7 @@ import Testing
 
   @Test func anExceptionReplacesAllLinesOfItsDirective() {
     let checked = Hardening.directives(
-      for: sandbox("network-daemon", [("SystemCallFilter", ["@system-service"]), ("PrivateUsers", [])]),
+      for: sandbox("network-daemon", [("SystemCallFilter=", ["@system-service"]), ("PrivateUsers", [])]),
       identity: dynamic, ports: [])
     #expect(checked.report.diagnostics.isEmpty)
     #expect(values("SystemCallFilter", checked.value) == ["@system-service"])

@@ -15,11 +15,22 @@ import Testing
       lines += [
         "", "## \(preset.name)", "", preset.summary.prefix(1).uppercased() + preset.summary.dropFirst() + ".",
       ]
+      if preset.name == Hardening.defaultPreset.name {
+        lines += ["", "```ini"] + Hardening.directives(of: preset).map { "\($0.key)=\($0.value)" } + ["```"]
+      }
       guard !preset.relaxations.isEmpty else { continue }
       lines += ["", "| differs from `\(Hardening.defaultPreset.name)` in | because |", "|---|---|"]
       lines += preset.relaxations.map {
         "| \($0.directives.map { "`\($0)`" }.joined(separator: " ")) | \($0.reason) |"
       }
+    }
+    lines += ["", "## What a capability relaxes", "", "| capability | turns off | allows |", "|---|---|---|"]
+    lines += Capability.withFurtherNeeds.map { capability in
+      let cells = [
+        [capability.name], capability.conflictingDirectives,
+        capability.systemCalls + capability.addressFamilies,
+      ]
+      return "| " + cells.map { $0.map { "`\($0)`" }.joined(separator: " ") }.joined(separator: " | ") + " |"
     }
     let introduction = recorded[..<(try #require(recorded.firstRange(of: Self.mark)).lowerBound)]
     let page = introduction + lines.joined(separator: "\n") + "\n"

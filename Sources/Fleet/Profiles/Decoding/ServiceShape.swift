@@ -66,7 +66,9 @@ enum ServiceShape {
             "define the unit in your flake, and write `existing-unit: \(service.unit)` in place of program and command",
           node: name))
     }
-    guard node.target.isNixOS else { return Report() }
+    guard node.target.isNixOS else {
+      return ProcessSettingCheck.report(on: template, compatibility: node.compatibility)
+    }
     // NixOS is the default, so the mistake may be in the node.
     let choice: String =
       node.target.system.span == nil && node.ownConfiguration == nil

@@ -23,6 +23,7 @@ struct Composition {
   private mutating func merge(_ base: YAMLNode?, _ over: YAMLNode, as type: SchemaType?) -> YAMLNode {
     switch type {
     case .object(let schema)?: merge(base, over, as: schema)
+    case .map(let key, _)? where key.keepsListOperator: ExceptionComposition.merge(over, into: base)
     case .map(_, let value)?: mergeEntries(base, over, each: value) { _ in nil }
     case .variants(let schemas)?:
       // Another telling key makes it another thing: nothing of the old one is left.

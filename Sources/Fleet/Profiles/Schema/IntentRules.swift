@@ -6,7 +6,7 @@ enum IntentRules {
   static let all: [Rule] = [
     idleKey, deferredKey, pathAsSecret, referenceInText, listOnOneLine, changedMeaning, taskAsRoot,
     stateOfInstances, unkeptDatabase, lenientProbe, DroppedItemCheck.rule, unfollowedRedirect,
-    copiedBackupScript, runningDatabase, backupAgainstMajority, ReloadCheck.rule,
+    copiedBackupScript, runningDatabase, backupAgainstMajority, ReloadCheck.rule, ProcessSettingCheck.rule,
   ]
 
   static let idleKey = Rule(

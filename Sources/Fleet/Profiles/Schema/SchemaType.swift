@@ -30,6 +30,8 @@ struct ScalarType: Sendable {
   /// Other spellings that a profile may use, each with the value that it stands for.
   let aliases: [String: String]
   let listShorthand: ListShorthand
+  /// Whether a final `+`, `-` or `=` belongs to a key of this type, and is not resolved when profiles are merged.
+  let keepsListOperator: Bool
   /// What to do about a text that does not follow the grammar, where only this type knows.
   let help: (@Sendable (String) -> String?)?
   /// Whether the text follows the grammar.
@@ -38,7 +40,7 @@ struct ScalarType: Sendable {
   init(
     _ expected: String, _ jsonType: JSONType = .string, pattern: String? = nil,
     choices: [String] = [], range: ClosedRange<Int>? = nil, isUnique: Bool = false,
-    aliases: [String: String] = [:], listShorthand: ListShorthand = .word,
+    aliases: [String: String] = [:], listShorthand: ListShorthand = .word, keepsListOperator: Bool = false,
     help: (@Sendable (String) -> String?)? = nil, accepts: @escaping @Sendable (String) -> Bool
   ) {
     self.help = help
@@ -50,6 +52,7 @@ struct ScalarType: Sendable {
     self.isUnique = isUnique
     self.aliases = aliases
     self.listShorthand = listShorthand
+    self.keepsListOperator = keepsListOperator
     self.accepts = accepts
   }
 

@@ -154,7 +154,7 @@ struct SchemaValidation {
       return wrongType(node, expected: "a mapping", key: name)
     }
     for entry in entries {
-      let (entryName, listOperator) = ListOperator.split(entry.key)
+      let (entryName, listOperator) = key.keepsListOperator ? (entry.key, nil) : ListOperator.split(entry.key)
       if listOperator != nil, key.accepts(entryName) {
         guard isComposed, listOperator != .replace, case .list = value else {
           misplacedOperator(entry, name: entryName)
@@ -172,7 +172,7 @@ struct SchemaValidation {
       if entry.value.isLeftOut, value.mayBeEmpty { continue }
       validate(entry.value, as: value, key: entry.key)
     }
-    reportTwoWays(entries)
+    if !key.keepsListOperator { reportTwoWays(entries) }
   }
 
   /// A key beside its own `key+`: which of them is first is no question anybody should have.

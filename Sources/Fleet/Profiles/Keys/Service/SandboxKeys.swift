@@ -15,7 +15,7 @@ extension ServiceSchema {
       Field(
         "except",
         .map(
-          key: Grammar.directive,
+          key: exceptionKey,
           value: .object(
             ObjectSchema(
               "an exception",
@@ -26,9 +26,15 @@ extension ServiceSchema {
                 Field(
                   "reason", .scalar(Grammar.text), required: true, "Why the service needs it.",
                   example: "opens /dev/kvm"),
-              ]))), "Directives that differ from the preset, each with a reason.",
+              ]))),
+        "Directives that differ from the preset, each with a reason. For a list, `DIRECTIVE+` adds, `DIRECTIVE-` removes and `DIRECTIVE=` replaces.",
         example: "{PrivateDevices: {value: no, reason: opens /dev/kvm}}"),
     ])
+
+  private static let exceptionKey: ScalarType = .init(
+    "a systemd directive such as ProtectSystem or SystemCallFilter+", pattern: "^[A-Z][A-Za-z0-9]*[+=-]?$",
+    keepsListOperator: true
+  ) { Grammar.directive.accepts(ListOperator.split($0).name) }
 }
 
 extension ServiceDecoder {
@@ -37,9 +43,13 @@ extension ServiceDecoder {
     let exceptions = (node?["except"]?.entries ?? []).compactMap { entry -> Sandbox.Exception? in
       guard let value = entry.value["value"], let reason = entry.value.text("reason") else { return nil }
       let values = value.scalarText == nil ? value.elements : [value]
+      let directive = ListOperator.split(entry.key).name
+      guard
+        let operation = Sandbox.Exception.Operation(rawValue: String(entry.key.dropFirst(directive.count)))
+      else { return nil }
       return Sandbox.Exception(
-        directive: Sourced(entry.key, entry.origin), values: values.compactMap { $0.sourced { $0 } },
-        reason: reason)
+        directive: Sourced(directive, entry.origin), operation: operation,
+        values: values.compactMap { $0.sourced { $0 } }, reason: reason)
     }
     return Sandbox(
       preset: node?.text("preset") ?? Sourced("network-daemon", .standard("sandbox.preset")),

@@ -51,7 +51,10 @@ enum IneffectiveSandbox {
   static let executable = Rule(
     "SE026", "exec-paths-without-protection", .note,
     finds: "ExecPaths= without NoExecPaths=.",
-    why: "All paths are executable by default, so the line has no effect.",
+    why: """
+      The line has no effect, because paths are executable by default. Only the directories that systemd creates for a \
+      dynamic user are not, from version 257.
+      """,
     example: "[Service]\nExecPaths=/usr/bin\nExecStart=/bin/serverd",
     instead: "[Service]\nNoExecPaths=/\nExecPaths=/usr /bin /lib /lib64\nExecStart=/bin/serverd")
 
@@ -153,6 +156,11 @@ enum IneffectiveSandbox {
       else {
         return
       }
+      let managedDirectories = ["/var/lib", "/var/cache", "/var/log", "%S", "%C", "%L"]
+      let opensManagedDirectory = item.unit.values(.execPaths).flatMap(UnitWords.plain).contains { path in
+        managedDirectories.contains(where: String(path.drop { $0 == "-" || $0 == "+" }).isBelowPath)
+      }
+      guard !(item.unit.flag(.dynamicUser, false) && opensManagedDirectory) else { return }
       report.add(
         item.finding(executable, "every path is already executable", at: index, help: "add NoExecPaths=/"))
     })

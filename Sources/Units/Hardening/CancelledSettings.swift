@@ -1,0 +1,198 @@
+public import Diagnostics
+public import FleetModel
+public import SystemdUnits
+
+/// Finds the sandbox settings of a service that another setting of its unit cancels.
+public struct CancelledSettings {
+  /// Why a setting has no effect, and the change to the profile that gives it one.
+  private struct Cause {
+    let reason: String
+    let remedy: String
+  }
+
+  /// Directives that systemd enforces with seccomp. Before version 255, each implies `NoNewPrivileges=`.
+  private static let seccompDirectives: [String] = [
+    "LockPersonality", "MemoryDenyWriteExecute", "PrivateDevices", "ProtectClock", "ProtectHostname",
+    "ProtectKernelLogs", "ProtectKernelModules", "ProtectKernelTunables", "RestrictAddressFamilies",
+    "RestrictNamespaces", "RestrictRealtime", "RestrictSUIDSGID", "SystemCallArchitectures",
+    "SystemCallFilter",
+  ]
+  /// Directives that give a service a mount namespace, as `PrivateMounts=` does.
+  private static let mountingDirectives: [String] = [
+    "BindPaths", "BindReadOnlyPaths", "DynamicUser", "ExecPaths", "InaccessiblePaths", "NoExecPaths",
+    "PrivateDevices", "PrivateTmp", "ProtectControlGroups", "ProtectHome", "ProtectKernelLogs",
+    "ProtectKernelModules", "ProtectKernelTunables", "ProtectSystem", "ReadOnlyPaths", "ReadWritePaths",
+    "TemporaryFileSystem",
+  ]
+  /// The devices that `PrivateDevices=` leaves.
+  private static let pseudoDevices: Set<String> = [
+    "/dev/full", "/dev/null", "/dev/ptmx", "/dev/random", "/dev/tty", "/dev/urandom", "/dev/zero",
+  ]
+
+  private let service: Service
+  private let node: Node
+  private let lines: SandboxLines
+  private let settings: SecuritySettings
+
+  /// - Parameter directives: The whole `[Service]` section of the service's unit.
+  public init(of service: Service, on node: Node, directives: [UnitFile.Directive]) {
+    self.service = service
+    self.node = node
+    lines = SandboxLines(directives, isRoot: service.identity.isRoot)
+    settings = lines.settings
+  }
+
+  public var report: Report {
+    var report = Report()
+    if settings.isDynamic, service.sandbox.preset.value == Preset.none.name {
+      report.add(
+        Diagnostic(
+          HardeningRules.restrictedWithoutSandbox,
+          "`\(service.name.value)` has no `user`, so it still has a read-only file system and a /tmp of its own",
+          at: service.sandbox.preset.span, help: userRemedy))
+    }
+    for exception in service.sandbox.exceptions {
+      guard let cause = cause(for: exception) else { continue }
+      report.add(finding(on: "the exception for `\(exception.key)`", at: exception.directive.span, cause))
+    }
+    for path in service.writablePaths {
+      guard let cause = cause(forWritablePath: path.value.description) else { continue }
+      report.add(finding(on: "\(path.value) in `writes`", at: path.span, cause))
+    }
+    return report
+  }
+
+  private func finding(on subject: String, at span: Span?, _ cause: Cause) -> Diagnostic {
+    let rule = HardeningRules.cancelledSetting
+    return Diagnostic(
+      rule, "\(subject) has no effect: \(cause.reason)", at: span, help: cause.remedy,
+      severity: node.compatibility.severity(of: rule))
+  }
+
+  private var userRemedy: String { "add `user: \(service.name.value)` to the service" }
+
+  // MARK: Exceptions
+
+  private func cause(for exception: Sandbox.Exception) -> Cause? {
+    let name = exception.directive.value
+    if settings.isDynamic, let restriction = DynamicUserRestriction(overruling: exception) {
+      let alternative = name == "ProtectHome" ? ", or give this exception the value read-only" : ""
+      return Cause(reason: "a service without `user` \(restriction.effect)", remedy: userRemedy + alternative)
+    }
+    if SandboxDirectives.listKinds[name] == nil {
+      if service.rawDirectives.contains(where: { $0.section == "Service" && $0.key == name }) {
+        return Cause(reason: "`unit` sets the same directive", remedy: "remove `\(name)` from `unit`")
+      }
+      return lines.isRestricting(name) ? nil : cause(forDisabled: name)
+    }
+    guard exception.operation != .remove else { return nil }
+    let items = exception.items.map(\.value).filter { !$0.isInverted }.map(\.text)
+    switch name {
+    case "AmbientCapabilities": return cause(forAmbientCapabilities: items)
+    case "DeviceAllow": return cause(forDevices: items)
+    case "SystemCallFilter" where exception.operation == .add: return cause(forCalls: items)
+    default: return nil
+    }
+  }
+
+  private func cause(forDisabled name: String) -> Cause? {
+    let noSandbox = "set `sandbox: {preset: none}` with a `user`, and add the restrictions that it can bear"
+    switch name {
+    case "NoNewPrivileges":
+      guard node.target.leastSystemdVersion < 255,
+        !(settings.isRoot && settings.capabilities.contains("CAP_SYS_ADMIN")),
+        let other = Self.seccompDirectives.first(where: lines.isRestricting)
+      else { return nil }
+      return Cause(reason: "before systemd 255, \(other)= and all other filters imply it", remedy: noSandbox)
+    case "PrivateMounts":
+      return Self.mountingDirectives.first(where: lines.isRestricting).map {
+        Cause(reason: "\($0)= also gives the service mounts of its own", remedy: noSandbox)
+      }
+    case "ProtectClock":
+      guard !settings.allowsAny(of: SystemCallSet(named: "@clock")), settings.isOn("PrivateDevices"),
+        settings.capabilities.isDisjoint(with: ["CAP_SYS_TIME", "CAP_WAKE_ALARM"])
+      else { return nil }
+      return Cause(
+        reason: "the system call filter denies the clock's calls too",
+        remedy: Self.exception("SystemCallFilter+", value: "adjtimex clock_adjtime")
+          + ", or to set the clock `AmbientCapabilities+: {value: CAP_SYS_TIME, reason: …}`")
+    case "RestrictRealtime":
+      guard !["sched_setattr", "sched_setscheduler"].contains(where: lines.allows(call:)) else { return nil }
+      return Cause(
+        reason: "the system call filter denies sched_setscheduler too",
+        remedy: Self.exception("SystemCallFilter+", value: "sched_setscheduler"))
+    default: return nil
+    }
+  }
+
+  private func cause(forAmbientCapabilities names: [String]) -> Cause? {
+    // Lint reports a name that is no capability.
+    let known = SecuritySettings(directives: []).capabilities
+    let missing = names.filter { known.contains($0) && !settings.capabilities.contains($0) }
+    guard !missing.isEmpty else { return nil }
+    return Cause(
+      reason: "the sandbox drops \(missing.abridged()) from the bounding set",
+      remedy: "write `AmbientCapabilities+:`, which also extends that set")
+  }
+
+  private func cause(forDevices rules: [String]) -> Cause? {
+    let boundPaths = ["BindPaths", "BindReadOnlyPaths"].flatMap(paths(in:))
+    let hidden = rules.map { String($0.prefix { $0 != " " }) }.filter { device in
+      device.hasPrefix("/dev/") && !Self.pseudoDevices.contains(device)
+        && !boundPaths.contains { device.isAtOrBelow($0) }
+    }
+    guard settings.isOn("PrivateDevices"), !hidden.isEmpty else { return nil }
+    return Cause(
+      reason: "PrivateDevices= hides \(hidden.abridged())",
+      remedy: Self.exception("PrivateDevices", value: "no"))
+  }
+
+  private func cause(forCalls calls: [String]) -> Cause? {
+    for protection in Protection.all where settings.isOn(protection.directive) {
+      guard let call = calls.first(where: protection.denies) else { continue }
+      return Cause(
+        reason: "\(protection.directive)= denies \(call) too",
+        remedy: Self.exception(protection.directive, value: "no"))
+    }
+    return nil
+  }
+
+  // MARK: Paths
+
+  private func cause(forWritablePath path: String) -> Cause? {
+    if let hidden = paths(in: "InaccessiblePaths").first(where: path.isAtOrBelow) {
+      return Cause(
+        reason: "InaccessiblePaths= hides \(hidden)", remedy: "take \(hidden) out of InaccessiblePaths")
+    }
+    if paths(in: "ReadOnlyPaths").contains(path) {
+      return Cause(reason: "ReadOnlyPaths= names it too", remedy: "take \(path) out of ReadOnlyPaths")
+    }
+    let user = settings.isDynamic ? userRemedy + ", and " : ""
+    for (directory, directive) in SandboxedDirectories.all
+    where settings.isDynamic || lines.isRestricting(directive) {
+      guard path == directory else { continue }
+      return Cause(
+        reason: "\(directive)= keeps the service out of the host's \(directory)",
+        remedy: "name a directory inside it, or " + user + Self.exception(directive, value: "no"))
+    }
+    guard settings.isOn("PrivateDevices"), path.isAtOrBelow("/dev"),
+      !["/dev/hugepages", "/dev/mqueue", "/dev/pts", "/dev/shm"].contains(where: path.isAtOrBelow),
+      !Self.pseudoDevices.contains(path)
+    else { return nil }
+    return Cause(reason: "PrivateDevices= hides it", remedy: Self.exception("PrivateDevices", value: "no"))
+  }
+
+  private func paths(in directive: String) -> [String] {
+    lines.values(of: directive).flatMap(UnitWords.plain).map { word in
+      String(word.drop { $0 != "/" }.prefix { $0 != ":" })
+    }
+  }
+
+  private static func exception(_ key: String, value: String) -> String {
+    "add the exception `\(key): {value: \(value), reason: …}`"
+  }
+}
+
+extension String {
+  fileprivate func isAtOrBelow(_ directory: String) -> Bool { (self + "/").hasPrefix(directory + "/") }
+}

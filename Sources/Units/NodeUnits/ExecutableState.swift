@@ -1,0 +1,48 @@
+import Diagnostics
+import FleetModel
+import Hardening
+import SystemdUnits
+
+/// Decides whether a service can execute files in its state, which systemd mounts with `noexec` for a dynamic user.
+struct ExecutableState {
+  /// The first version of systemd that does so.
+  private static let firstVersionWithNoExec: Int = 257
+
+  private let service: Service
+  private let isMountedNoExec: Bool
+  private let isOpened: Bool
+
+  init(of service: Service, on node: Node) {
+    self.service = service
+    isMountedNoExec = service.user == nil && node.target.systemdVersion.value >= Self.firstVersionWithNoExec
+    isOpened =
+      node.compatibility.includes(.executableState)
+      && service.sandbox.preset.value != Hardening.defaultPreset.name
+  }
+
+  /// The values of `ExecPaths=`.
+  var paths: [Sourced<String>] {
+    guard isMountedNoExec, isOpened, let origin = service.state.first?.path.origin else { return [] }
+    return stateDirectories.map { Sourced($0, origin) }
+  }
+
+  /// Reports a program that lies in the state, unless the `[Service]` section lets it be executed.
+  func report(onProgramIn section: [UnitFile.Directive]) -> Report {
+    guard isMountedNoExec, let start = section.last(where: { $0.key == "ExecStart" }),
+      let program = UnitWords.plain(start.value).first,
+      let directory = stateDirectories.first(where: { program.hasPrefix($0 + "/") })
+    else { return Report() }
+    let executablePaths = section.filter { $0.key == "ExecPaths" }.flatMap { UnitWords.plain($0.value) }
+    guard !executablePaths.contains(where: { $0.contains(directory) }) else { return Report() }
+    return Report(
+      Diagnostic(
+        NodeUnitRules.programInState,
+        "`\(service.name.value)` cannot execute \(program), which is in its state",
+        at: start.origin.span,
+        help:
+          "add `user: \(service.name.value)` to the service, or add the exception `ExecPaths+: {value: \(directory), reason: …}`"
+      ))
+  }
+
+  private var stateDirectories: [String] { service.statePaths.map { "/var/lib/" + $0 } }
+}

@@ -1,0 +1,56 @@
+import Diagnostics
+import FleetModel
+import Hardening
+import SystemdUnits
+
+extension UnitLines {
+  /// Adds a service's sandbox, and what lets it use its own directories there.
+  ///
+  /// - Parameter optionalPaths: The paths in `writes` that may still be missing when systemd looks for them.
+  mutating func addSandbox(
+    of service: Service, on node: Node, optionalPaths: Set<TargetPath>, reportingTo report: inout Report
+  ) {
+    let sandbox = Hardening.directives(
+      for: service.sandbox, identity: service.identity, ports: service.ports,
+      compatibility: node.compatibility)
+    report.merge(sandbox.report)
+    let paths = WritablePaths(of: service, in: sandbox.value ?? [])
+    add(paths.sandbox)
+    paths.addLines(to: &self, optionalPaths: optionalPaths)
+    addExecutableState(of: service, on: node)
+    report.merge(paths.report)
+    report.merge(HiddenFiles.report(on: service, in: paths.sandbox))
+    guard !sandbox.report.hasErrors else { return }
+    let rawDirectives = service.rawDirectives.filter { $0.section == "Service" }.map {
+      UnitFile.Directive($0.key, $0.value.value, $0.value.origin)
+    }
+    let section = directives + rawDirectives
+    report.merge(CancelledSettings(of: service, on: node, directives: section).report)
+    report.merge(ExecutableState(of: service, on: node).report(onProgramIn: section))
+  }
+
+  mutating func addExecutableState(of service: Service, on node: Node) {
+    for path in ExecutableState(of: service, on: node).paths { addWord("ExecPaths", path.value, path.origin) }
+  }
+
+  /// Points `HOME` to the service's first state directory, where programs can keep their caches and settings.
+  mutating func addHome(of service: Service, on node: Node) {
+    guard node.compatibility.includes(.homeInState), let directory = service.state.first,
+      !service.identity.isRoot, !service.setsHome,
+      !node.accounts.contains(where: { $0.name.value == service.user && $0.home != nil })
+    else { return }
+    addWord(
+      "Environment", "HOME=" + directory.hostPath.value, suffix: service.isTemplate ? "/%i" : "",
+      directory.path.origin)
+  }
+}
+
+extension Service {
+  fileprivate var setsHome: Bool {
+    let names = plainVariables.map(\.name.value) + (secretEnvironment?.variables ?? []).map(\.name)
+    let assignments = rawDirectives.filter { $0.key == "Environment" }.flatMap {
+      UnitWords.plain($0.value.value)
+    }
+    return names.contains { $0.description == "HOME" } || assignments.contains { $0.hasPrefix("HOME=") }
+  }
+}
