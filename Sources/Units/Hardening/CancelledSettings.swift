@@ -10,7 +10,7 @@ public struct CancelledSettings {
     let remedy: String
   }
 
-  /// Directives that systemd enforces with seccomp. Before version 255, each implies `NoNewPrivileges=`.
+  /// Directives that systemd enforces with seccomp. Each can imply `NoNewPrivileges=`.
   private static let seccompDirectives: [String] = [
     "LockPersonality", "MemoryDenyWriteExecute", "PrivateDevices", "ProtectClock", "ProtectHostname",
     "ProtectKernelLogs", "ProtectKernelModules", "ProtectKernelTunables", "RestrictAddressFamilies",
@@ -71,6 +71,9 @@ public struct CancelledSettings {
 
   private var userRemedy: String { "add `user: \(service.name.value)` to the service" }
 
+  /// The beginning of a remedy that works only with a `user`.
+  private var userStep: String { settings.isDynamic ? userRemedy + ", and " : "" }
+
   // MARK: Exceptions
 
   private func cause(for exception: Sandbox.Exception) -> Cause? {
@@ -96,14 +99,23 @@ public struct CancelledSettings {
   }
 
   private func cause(forDisabled name: String) -> Cause? {
-    let noSandbox = "set `sandbox: {preset: none}` with a `user`, and add the restrictions that it can bear"
+    let noSandbox =
+      userStep + "set `sandbox: {preset: none}`; other restrictions can then be added as exceptions"
     switch name {
     case "NoNewPrivileges":
-      guard node.target.leastSystemdVersion < 255,
-        !(settings.isRoot && settings.capabilities.contains("CAP_SYS_ADMIN")),
-        let other = Self.seccompDirectives.first(where: lines.isRestricting)
-      else { return nil }
-      return Cause(reason: "before systemd 255, \(other)= and all other filters imply it", remedy: noSandbox)
+      guard !settings.isRoot, let other = Self.seccompDirectives.first(where: lines.isRestricting) else {
+        return nil
+      }
+      if node.target.leastSystemdVersion < 255 {
+        return Cause(
+          reason: "before systemd 255, \(other)= and all other filters imply it", remedy: noSandbox)
+      }
+      // A later systemd installs the filters with a capability, which it then has to give up.
+      let denied = ["capget", "capset", "prctl"].filter { !lines.allows(call: $0) }.joined(separator: " ")
+      guard !denied.isEmpty else { return nil }
+      return Cause(
+        reason: "a system call filter that denies \(denied) implies it",
+        remedy: Self.exception("SystemCallFilter+", value: denied))
     case "PrivateMounts":
       return Self.mountingDirectives.first(where: lines.isRestricting).map {
         Cause(reason: "\($0)= also gives the service mounts of its own", remedy: noSandbox)
@@ -167,13 +179,12 @@ public struct CancelledSettings {
     if paths(in: "ReadOnlyPaths").contains(path) {
       return Cause(reason: "ReadOnlyPaths= names it too", remedy: "take \(path) out of ReadOnlyPaths")
     }
-    let user = settings.isDynamic ? userRemedy + ", and " : ""
     for (directory, directive) in SandboxedDirectories.all
     where settings.isDynamic || lines.isRestricting(directive) {
       guard path == directory else { continue }
       return Cause(
         reason: "\(directive)= keeps the service out of the host's \(directory)",
-        remedy: "name a directory inside it, or " + user + Self.exception(directive, value: "no"))
+        remedy: userStep + Self.exception(directive, value: "no") + ", or name a directory inside it")
     }
     guard settings.isOn("PrivateDevices"), path.isAtOrBelow("/dev"),
       !["/dev/hugepages", "/dev/mqueue", "/dev/pts", "/dev/shm"].contains(where: path.isAtOrBelow),

@@ -113,7 +113,7 @@ private struct UnitRows {
   }
 
   private func seconds(_ key: String, in unit: UnitFile) -> Int {
-    let directives: [UnitFile.Directive] = unit.directives(in: "Service")
+    let directives = unit.directives(in: "Service") + unit.directives(in: NodeUnits.installerSection)
     guard let value = directives.last(where: { $0.key == key || $0.key == "TimeoutSec" })?.value
     else { return Self.standardTimeout }
     let seconds = Int(value) ?? TimeSpan(value).map { ($0.milliseconds + 999) / 1000 } ?? 0

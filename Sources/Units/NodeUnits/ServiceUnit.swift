@@ -38,9 +38,20 @@ struct ServiceUnit {
     if NetworkNeed.waits(service, on: plan.node) { unit.addNetwork() }
     addDependencies(&unit)
     unit.addMounts(of: service, on: plan.node)
-    var sections = [section("Unit", unit, &report)]
-    if service.hasProcess { sections.append(section("Service", existingServiceLines(), &report)) }
-    return UnitFile(name: service.dropInName, comments: comments, sections: sections)
+    let settings =
+      service.hasProcess
+      ? section("Service", existingServiceLines(), &report)
+      : section(NodeUnits.installerSection, installerLines(), &report)
+    return UnitFile(
+      name: service.dropInName, comments: comments, sections: [section("Unit", unit, &report), settings])
+  }
+
+  /// What the installer needs to know of a unit without a process: where its data is, and how long to wait for it.
+  private func installerLines() -> UnitLines {
+    var lines = UnitLines()
+    addWrittenPaths(&lines, optional: [])
+    addGivenTimeouts(&lines)
+    return lines
   }
 
   private func existingServiceLines() -> UnitLines {
@@ -51,16 +62,24 @@ struct ServiceUnit {
       lines.addText("WorkingDirectory", Self.text(of: path.value, optional), path.origin)
     }
     addEnvironment(&lines)
+    addWrittenPaths(&lines, optional: optional)
+    lines.addCredentials(service.credentials)
+    addGivenTimeouts(&lines)
+    addLimits(&lines)
+    return lines
+  }
+
+  private func addWrittenPaths(_ lines: inout UnitLines, optional: Set<TargetPath>) {
     for path in service.ownedDirectories + service.writablePaths {
       lines.addWord("ReadWritePaths", Self.text(of: path.value, optional), path.origin)
     }
-    lines.addCredentials(service.credentials)
+  }
+
+  private func addGivenTimeouts(_ lines: inout UnitLines) {
     for (key, time) in [
       ("TimeoutStartSec", service.start.timeout), ("TimeoutStopSec", service.start.stopTimeout),
     ]
     where time.span != nil { lines.add(key, time.value.description, time.origin) }
-    addLimits(&lines)
-    return lines
   }
 
   /// Raw directives come last, so that they win.
@@ -188,12 +207,14 @@ struct ServiceUnit {
     let owner: String = service.user?.description ?? "${USER:-root}"
     let script: String =
       #"test -e "$1" || exec install -d -m \#(service.user == nil ? "0755" : "0700") -o "\#(owner)" -g "$(id -g "\#(owner)")" "$1""#
-    for path in service.ownedDirectories {
+    // Without `user`, only the node knows for whom to create the directories of `writes`.
+    let paths = service.ownedDirectories + (service.user == nil ? service.writablePaths : [])
+    for path in paths {
       lines.add(
         "ExecStartPre", "+" + UnitQuoting.execLine(["/bin/sh", "-c", script, "sh", path.value.description]),
         path.origin)
     }
-    return Set(service.ownedDirectories.map(\.value))
+    return Set(paths.map(\.value))
   }
 
   /// Returns the directories that it creates. systemd looks for these before ExecStartPre= too, when they may still be missing.

@@ -122,6 +122,35 @@ import Testing
     #expect(values("PrivateUsers", checked.value).isEmpty)
   }
 
+  @Test(
+    arguments: [
+      ("none", "SystemCallFilter+", "@chown", "SystemCallFilter", [], ["PR085"]),
+      ("none", "SystemCallArchitectures+", "x86", "SystemCallArchitectures", [], ["PR085"]),
+      ("none", "AmbientCapabilities-", "CAP_KILL", "AmbientCapabilities", [], []),
+      ("none", "AmbientCapabilities+", "~CAP_KILL", "AmbientCapabilities", [], []),
+      ("none", "BindPaths+", #""/srv/My Data" /srv/b"#, "BindPaths", [#""/srv/My Data""#, "/srv/b"], []),
+      ("network-controller", "DeviceAllow-", "/dev/net/tun", "DeviceAllow", [], []),
+      ("network-controller", "DeviceAllow-", "/dev/net", "DeviceAllow", ["/dev/net/tun rw"], ["PR089"]),
+      ("network-controller", "DeviceAllow", "/dev/kvm rw", "DeviceAllow", ["/dev/kvm rw"], ["PR088"]),
+      ("network-controller", "AmbientCapabilities+", "CAP_NET_RAW", "PrivateUsers", [], ["PR085"]),
+      (
+        "network-daemon", "CapabilityBoundingSet", "~CAP_KILL", "CapabilityBoundingSet", ["~CAP_KILL"],
+        ["PR088"]
+      ),
+      ("network-daemon", "RestrictNamespaces", "user", "RestrictNamespaces", ["user"], []),
+      (
+        "network-daemon", "SystemCallArchitectures", "native x86", "SystemCallArchitectures", ["native x86"],
+        []
+      ),
+    ] as [(String, String, String, String, [String], [String])])
+  func `an operator never restricts or allows more than it names`(
+    preset: String, key: String, value: String, directive: String, lines: [String], codes: [String]
+  ) {
+    let checked = Hardening.directives(for: sandbox(preset, [(key, [value])]), identity: dynamic, ports: [])
+    #expect(values(directive, checked.value) == lines)
+    #expect(checked.report.diagnostics.map(\.code.description) == codes)
+  }
+
   @Test func privilegedPortsBringTheirCapability() throws {
     let ports = [try port(8053), try port(53)]
     let directives = Hardening.directives(

@@ -172,7 +172,10 @@ extension RuleFixture {
     // exec-paths-without-protection
     RuleFixture(
       "SE026",
-      nearMisses: ["[Service]\nNoExecPaths=/srv\nExecPaths=/srv/a\nExecStart=/a"]),
+      nearMisses: [
+        "[Service]\nNoExecPaths=/srv\nExecPaths=/srv/a\nExecStart=/a",
+        "[Service]\nDynamicUser=yes\nStateDirectory=a\nExecPaths=/var/lib/a\nExecStart=/a",
+      ]),
     // program-on-no-exec-path
     RuleFixture(
       "SE027",

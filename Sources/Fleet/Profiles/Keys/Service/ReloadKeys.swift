@@ -15,7 +15,7 @@ extension ServiceResolution {
   mutating func validation() -> [Sourced<String>] { commandLine("validate") }
 
   mutating func reload() -> Sourced<Service.Reload>? {
-    guard let node = template.tree["reload"] else { return nil }
+    guard let node = template.tree["reload"], evaluation.service.hasProcess else { return nil }
     guard let word = node.scalarText else {
       return Sourced(.command(commandLine("reload").map(\.value)), node.origin)
     }

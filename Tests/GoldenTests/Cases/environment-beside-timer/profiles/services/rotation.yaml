@@ -1,0 +1,4 @@
+service: rotation
+packages: [logrotate]
+existing-unit: logrotate.timer
+environment: {MARK: hello}
