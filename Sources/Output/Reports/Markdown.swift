@@ -28,6 +28,11 @@ struct Markdown {
     add(lines.map { "| " + $0.map(Self.cell).joined(separator: " | ") + " |" }.joined(separator: "\n"))
   }
 
+  /// Returns Markdown that shows a user's text as it is, for use inside a line.
+  static func escaped(_ text: String) -> String {
+    text.unicodeScalars.map { "\\`*_[]<>&~$".unicodeScalars.contains($0) ? "\\\($0)" : String($0) }.joined()
+  }
+
   /// A bar would end the cell, a line feed the row.
   private static func cell(_ text: String) -> String {
     guard text.utf8.contains(where: { $0 == UInt8(ascii: "|") || $0 == 10 }) else { return text }

@@ -207,7 +207,7 @@ struct RunbookBringUp {
         let entry = facts.services.first { $0.service.name.value == group.service.value }
         let replicas = entry?.service.posture.first { $0.key == "replicas" }
         return "**\(group.name.value)**: \(group.majority) of \(group.voters.count) voters"
-          + (replicas.map { ", \($0.value.value) replicas from the start" } ?? "")
+          + (replicas.map { ", \(Markdown.escaped($0.value.value)) replicas from the start" } ?? "")
       })
   }
 }

@@ -34,7 +34,8 @@ struct RunbookOperations {
     ])
     for (service, node) in facts.services {
       if !service.posture.isEmpty {
-        let posture = service.posture.map { "\($0.key)=\($0.value.value)" }.joined(separator: ", ")
+        let posture = service.posture.map { "\($0.key)=\(Markdown.escaped($0.value.value))" }.joined(
+          separator: ", ")
         page.paragraph("Equal on every member of \(service.name.value): \(posture).")
       }
       if service.setup != nil {
