@@ -112,6 +112,7 @@ public enum BundleEmission {
   private static func finding(
     _ error: BundleError, node: Node, contents: [BundleFile], at fallback: Span? = nil
   ) -> Diagnostic {
+    if case .text = error { return NonASCIIText.diagnostic(for: node) }
     let place = { (path: String) in
       contents.last { $0.path.relative == path }?.origin.span
         ?? node.deliveries.first { $0.path.value.relative == path }?.path.span
