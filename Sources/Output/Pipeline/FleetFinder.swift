@@ -15,6 +15,15 @@ public enum FleetFinder {
     return folders
   }
 
+  /// Returns the files such as `fleet.yml` that keep a directory from being found as a fleet.
+  static func misnamedFleetFiles(in profiles: String) throws(HostError) -> [MisnamedFleetFile] {
+    if try HostFile.status(profiles + "/fleet.yaml") != nil { return [] }
+    let entries = try HostFile.list(profiles).filter { $0.kind == .directory && !$0.name.hasPrefix(".") }
+    return ([profiles] + entries.map { profiles + "/" + $0.name }).compactMap {
+      MisnamedFleetFile(in: $0, shownAs: $0)
+    }
+  }
+
   /// The folders of the fleets beside one without nodes that use it, which makes it a base. Where none can be seen, its
   /// lack of nodes is an error.
   public static func users(ofBase base: ProfileSet) -> [String] {

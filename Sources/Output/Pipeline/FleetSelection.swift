@@ -176,7 +176,7 @@ public struct FleetSelection {
 
   private struct Candidate {
     let folder: String
-    let profiles: Checked<ProfileSet>
+    var profiles: Checked<ProfileSet>
 
     var name: String { profiles.value?.name ?? folder.split(separator: "/").last.map(String.init) ?? folder }
 
@@ -200,13 +200,19 @@ public struct FleetSelection {
     in folder: String, _ reading: ProfileReading, _ registry: inout SourceRegistry, named words: [String] = []
   ) throws(CommandFailure) -> [Candidate] {
     let folders: [String]
+    let misnamedFiles: [MisnamedFleetFile]
     do throws(HostError) {
       folders = try FleetFinder.folders(in: folder)
+      misnamedFiles = try FleetFinder.misnamedFleetFiles(in: folder)
     } catch {
       throw CommandFailure(
         status: error.isAbsence ? .findings : .environment, message: error.message,
         help: "go to the directory that has \(folder), "
           + "or run `imagegen init \(folder)/mycluster` to create a starter fleet")
+    }
+    if folders.isEmpty, let file = misnamedFiles.first {
+      throw CommandFailure(
+        status: .findings, message: "no fleet in \(folder): \(file.message)", help: file.help)
     }
     guard !folders.isEmpty else {
       throw CommandFailure(
@@ -221,14 +227,21 @@ public struct FleetSelection {
     if folders == [folder], let own = all[0].profiles.value {
       all += FleetFinder.users(ofBase: own).map { load($0, &registry) }
     }
-    let fleets: [Candidate] = all.filter { $0.users(among: all).isEmpty }
+    var fleets: [Candidate] = all.filter { $0.users(among: all).isEmpty }
     for word in words where !fleets.contains(where: { $0.isCalled(word) || $0.has(word) }) {
+      if let file = misnamedFiles.first(where: { $0.directory.hasSuffix("/" + word) }) {
+        throw CommandFailure(
+          status: .findings, message: "no fleet named \(word): \(file.message)", help: file.help)
+      }
       guard let base = all.first(where: { $0.isCalled(word) }) else { continue }
       throw CommandFailure(
         status: .findings, message: "\(word) has no nodes, and only describes the fleets that use it",
         help: "name one of: " + base.users(among: all).map(\.name).joined(separator: ", "))
     }
     for base in all where words.isEmpty { try requireOwnNames(of: base.users(among: all)) }
+    if words.isEmpty, !fleets.isEmpty {
+      for file in misnamedFiles { fleets[0].profiles.report.add(file.warning) }
+    }
     return fleets
   }
 

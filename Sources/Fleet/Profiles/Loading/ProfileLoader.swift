@@ -133,7 +133,8 @@ public struct ProfileLoader {
         let name = folder.shown.isEmpty ? "the directory" : folder.shown
         refuse(
           ProfileRules.missingFleet, "\(name) has no fleet.yaml", at: span,
-          help: "run `imagegen init DIR` to create one")
+          help: MisnamedFleetFile(in: folder.path, shownAs: name)?.help
+            ?? "run `imagegen init DIR` to create one")
         return nil
       }
       guard status.kind == .file else {
