@@ -85,11 +85,14 @@ public struct EnvironmentEntry: Sendable {
   public var name: Sourced<VariableName>
   /// Its value.
   public var value: Sourced<String>
+  /// Whether the profile states that a `$` in the value is meant for the program.
+  public var isLiteral: Bool
 
   /// Makes a variable.
-  public init(name: Sourced<VariableName>, value: Sourced<String>) {
+  public init(name: Sourced<VariableName>, value: Sourced<String>, isLiteral: Bool = false) {
     self.name = name
     self.value = value
+    self.isLiteral = isLiteral
   }
 }
 

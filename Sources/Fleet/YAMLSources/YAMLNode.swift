@@ -18,6 +18,8 @@ public struct YAMLNode: Hashable, Sendable {
   /// From its first byte to behind its last: quotes and brackets belong to it, anchors, tags,
   /// comments and blank space around it do not. A value left out has an empty span behind its `:` or `-`.
   public var span: Span
+  /// Whether the profile states that this text is meant exactly as written. The parser never sets it.
+  public var isLiteral: Bool = false
 
   /// Makes a value.
   public init(content: Content, span: Span) {

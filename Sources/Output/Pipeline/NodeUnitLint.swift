@@ -21,6 +21,16 @@ public enum NodeUnitLint {
   public static func report(
     on files: [UnitFile], of node: Node, settings: LintSettings, stock: StockKnowledge
   ) -> Report {
+    let literals = Set(node.services.flatMap(\.environment).filter(\.isLiteral).compactMap(\.value.span))
+    return findings(in: files, of: node, settings: settings, stock: stock).filter { finding in
+      // `{literal: …}` states that the program expands the value itself.
+      !(finding.span.map(literals.contains) ?? false) || finding.code.description != "EN005"
+    }
+  }
+
+  private static func findings(
+    in files: [UnitFile], of node: Node, settings: LintSettings, stock: StockKnowledge
+  ) -> Report {
     let units = files.filter { !$0.isDropIn }
     var report = UnitLint.run(generated: units, settings, stock: stock)
     guard units.count < files.count else { return report }

@@ -81,6 +81,19 @@ import Testing
     }
   }
 
+  @Test func `patterns take the other spellings of what is accepted`() throws {
+    let paths = Self.words.flatMap { [$0, $0 + "/", "./" + $0, $0.replacing("/", with: "//"), $0 + "/."] }
+    for (expected, scalar) in Self.scalars where scalar.acceptsBlockScalar {
+      guard let pattern = scalar.valuePattern else { continue }
+      let expression = try Regex(pattern)
+      let accepted = paths.filter { scalar.accepts(scalar.canonicalForm(of: $0, isPlain: false)) }
+      let refused = try accepted.flatMap { [$0, $0 + "\n"] }.first {
+        try expression.firstMatch(in: $0) == nil
+      }
+      #expect(refused == nil, "\(pattern) does not take this, which is \(expected)")
+    }
+  }
+
   /// Whatever is accepted is one line of visible text, but for what is a whole file.
   @Test func nothingInvisibleIsAccepted() {
     for (expected, scalar) in Self.scalars.sorted(by: { $0.key < $1.key })

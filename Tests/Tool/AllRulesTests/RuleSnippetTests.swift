@@ -75,7 +75,7 @@ import YAMLSources
     let keys = tree.entries.map { ListOperator.split($0.key).name }
     let fitting = places.filter { place in keys.allSatisfy { place.field($0) != nil } }
     let reports = (fitting.isEmpty ? places : fitting).map { schema in
-      var validation = SchemaValidation(isComposed: true)
+      var validation = SchemaValidation(isComposed: true, source: [])
       validation.validate(tree, as: schema, key: "snippet")
       return validation.report.diagnostics.filter { !isLeftOut($0) }.map { "\($0.code) \($0.message)" }
     }

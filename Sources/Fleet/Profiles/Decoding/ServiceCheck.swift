@@ -22,6 +22,7 @@ struct ServiceCheck {
     for probe in ["live", "ready", "leader"] {
       if let node = tree["health"]?[probe] { check.checkProbe(node, probe) }
     }
+    check.report.merge(ExpansionCheck.report(on: tree))
     return check.report
   }
 
@@ -152,7 +153,7 @@ struct ServiceCheck {
       [node["path"]].compactMap { $0 } + (node["paths"]?.entries ?? []).map(\.value)
     }
     let owners =
-      files.map { $0.scalarText.flatMap(ReservedPath.owner(of:)) }
+      files.map { $0.scalarText.map(PathText.normalizedDirectory).flatMap(ReservedPath.owner(of:)) }
       + secrets.map { $0.scalarText.flatMap(ReservedPath.owner(ofSecretPath:)) }
     for (node, owner) in zip(files + secrets, owners) {
       guard let path = node.scalarText, let owner else { continue }

@@ -20,4 +20,15 @@ public enum YAMLScalar {
 
   /// In quotes where it needs them.
   public static func text(_ text: String) -> String { isPlain(text) ? text : quoted(text) }
+
+  /// Returns the arguments as items of a list in brackets. Profiles read every argument as text, so options, paths and
+  /// numbers need no quotes.
+  static func items(_ arguments: [String]) -> String {
+    arguments.map { argument in
+      let isWord =
+        argument.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "_-./=".contains($0)) }
+        && !["", "-", "null"].contains(argument)
+      return isWord ? argument : quoted(argument)
+    }.joined(separator: ", ")
+  }
 }

@@ -82,7 +82,9 @@ struct SourceInspection {
     if let found, !isBuilt { warn(of: found, source, excluded: excluded) }
     let standard: TargetPath = TargetPath("/etc/\(template.fixed.name.value)/\(name.value)") ?? .root
     var directory: ServiceDirectory = ServiceDirectory(
-      name: name, path: node.sourced("path", TargetPath.init, default: standard, named: "file.path"),
+      name: name,
+      path: node.sourced(
+        "path", { TargetPath(PathText.normalizedDirectory($0)) }, default: standard, named: "file.path"),
       content: isBuilt ? nil : found?.shipped, build: found.flatMap { steps.step(of: node, source, $0) })
     directory.restarts = node.sourced("restart", Grammar.truth)?.value ?? false
     return directory

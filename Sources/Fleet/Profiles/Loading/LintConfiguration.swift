@@ -74,7 +74,7 @@ public struct LintConfiguration: Sendable {
     let parsed = YAMLDocument.parse(bytes, source: source)
     var report = parsed.report
     guard let tree = parsed.value else { return Checked(nil, report) }
-    var validation = SchemaValidation(isComposed: false)
+    var validation = SchemaValidation(isComposed: false, source: bytes)
     validation.validate(tree, as: ProjectSchema.document, key: "settings")
     report.merge(validation.report)
     report.merge(Completeness.report(on: tree, as: ProjectSchema.document))

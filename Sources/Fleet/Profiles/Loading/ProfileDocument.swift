@@ -76,7 +76,7 @@ struct ProfileDocument {
         return document
       }
     }
-    var validation = SchemaValidation(isComposed: kind.isComposed)
+    var validation = SchemaValidation(isComposed: kind.isComposed, source: bytes)
     validation.validate(tree, as: kind.schema, key: kind.rawValue)
     tree = validation.canonicalForms.applied(to: tree)
     document.tree = tree

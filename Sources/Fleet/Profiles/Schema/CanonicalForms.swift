@@ -8,10 +8,12 @@ struct CanonicalForms {
   var spellings: [Span: String] = [:]
   /// The places of single values that stand for a list.
   var singleElementLists: Set<Span> = []
+  /// The places of mappings of the form `{literal: TEXT}`.
+  var literals: Set<Span> = []
 
   /// Returns the tree with each value in its usual form. All values keep their places.
   func applied(to node: YAMLNode) -> YAMLNode {
-    guard !spellings.isEmpty || !singleElementLists.isEmpty else { return node }
+    guard !spellings.isEmpty || !singleElementLists.isEmpty || !literals.isEmpty else { return node }
     var result = node
     switch node.content {
     case .scalar(let text, let isPlain):
@@ -19,6 +21,9 @@ struct CanonicalForms {
       if singleElementLists.contains(node.span) { result.content = .sequence([result]) }
     case .sequence(let elements):
       result.content = .sequence(elements.map(applied))
+    case .mapping(let entries) where literals.contains(node.span):
+      result = applied(to: entries[0].value)
+      result.isLiteral = true
     case .mapping(let entries):
       result.content = .mapping(
         entries.map { YAMLEntry(key: $0.key, keySpan: $0.keySpan, value: applied(to: $0.value)) })

@@ -63,6 +63,14 @@ enum Grammar {
     }
   }
 
+  /// Maps the spellings of `true` and `false` to the words that another program takes for them.
+  static func truthAliases(true enabled: String, false disabled: String) -> [String: String] {
+    Dictionary(
+      uniqueKeysWithValues: booleanSpellings.keys.compactMap { word in
+        truth(word).map { (word, $0 ? enabled : disabled) }
+      })
+  }
+
   static let address = ScalarType("an IPv4 or IPv6 address", isUnique: true) { IPAddress($0) != nil }
   static let nodeAddress = ScalarType("an IPv4 or IPv6 address, dhcp or slaac", isUnique: true) {
     NodeAddress($0) != nil
@@ -120,25 +128,44 @@ enum Grammar {
   static let mode = ScalarType(
     "octal permissions such as 0640", pattern: "^(0o?)?[0-7]{3}$"
   ) { FileMode($0) != nil }
-  static let path = ScalarType("an absolute path", pattern: "^/[^ ]+$", isUnique: true) { text in
+  /// The path of a file. A final slash is refused, because it may mean a file inside that directory.
+  static let path = ScalarType(
+    "an absolute path", pattern: "^/[^ ]+$", isUnique: true, normalize: PathText.normalized,
+    refusal: PathText.refusal
+  ) { text in
     TargetPath(text) != nil && text.split(separator: "/").allSatisfy { $0.utf8.count <= 255 }
   }
+  static let directoryPath: ScalarType = ScalarType(
+    path.expected, pattern: path.pattern, isUnique: true, normalize: PathText.normalizedDirectory,
+    refusal: PathText.refusal, accepts: path.accepts)
+  /// The path of a file or a directory. It keeps a final slash until it is known which of the two it names.
+  static let fileOrDirectoryPath: ScalarType = ScalarType(
+    path.expected, pattern: path.pattern, normalize: PathText.normalized, refusal: PathText.refusal,
+    accepts: { path.accepts($0.hasSuffix("/") ? String($0.dropLast()) : $0) })
+  /// The rules for disks judge the path itself.
+  static let mountPath: ScalarType = ScalarType(
+    text.expected, normalize: PathText.normalizedDirectory, accepts: text.accepts)
   static let relativePath = ScalarType(
-    "a path inside the fleet's directory", pattern: "^[^/ ][^ ]*$"
+    "a path inside the fleet's directory", pattern: "^[^/ ][^ ]*$", normalize: PathText.normalizedDirectory,
+    refusal: PathText.characterRefusal
   ) { TargetPath("/" + $0) != nil }
   static let sourcePath = ScalarType("a relative path such as ../..", pattern: "^[^/]") {
     !$0.isEmpty && $0.utf8.first != 47 && text.accepts($0)
   }
   static let innerPath = ScalarType(
-    "a path inside the source, without wildcards", pattern: "^[^/]", isUnique: true
+    "a path inside the source, without wildcards", pattern: "^[^/]", isUnique: true,
+    normalize: PathText.normalized
   ) {
     text.accepts($0) && !$0.contains("*")
       && TargetPath.root.holding($0.hasSuffix("/") ? String($0.dropLast()) : $0) != nil
   }
   static let statePath = ScalarType(
-    "a path relative to /var/lib", pattern: relativePath.pattern, accepts: relativePath.accepts)
-  static let sibling = ScalarType("a relative path such as ../plasmacloud", pattern: "^[A-Za-z0-9_./-]+$") {
-    text in
+    "a path relative to /var/lib", pattern: relativePath.pattern, normalize: PathText.normalizedDirectory,
+    refusal: PathText.characterRefusal, accepts: relativePath.accepts)
+  static let sibling = ScalarType(
+    "a relative path such as ../plasmacloud", pattern: "^[A-Za-z0-9_./-]+$",
+    normalize: PathText.normalizedDirectory, refusal: PathText.characterRefusal
+  ) { text in
     let parts = text.split(separator: "/", omittingEmptySubsequences: false)
     return text.utf8.count <= 1024
       && parts.allSatisfy { $0 == ".." || (fileName.accepts(String($0)) && !$0.contains("+")) }
@@ -146,8 +173,12 @@ enum Grammar {
   static let fileName = ScalarType("a file name", pattern: "^[A-Za-z0-9_.+-]+$", isUnique: true) { text in
     text.utf8.count <= 255 && TargetPath("/" + text) != nil && text.utf8.allSatisfy(isFileNameByte)
   }
+  static let directoryName: ScalarType = ScalarType(
+    fileName.expected, pattern: "^[A-Za-z0-9_.+-][A-Za-z0-9_./+-]*$", normalize: PathText.normalizedDirectory,
+    accepts: fileName.accepts)
   static let executable = ScalarType(
-    "a file name, or a path in the payload's directory", pattern: "^[A-Za-z0-9_.+-]+(/[A-Za-z0-9_.+-]+)*$"
+    "a file name, or a path in the payload's directory", pattern: "^[A-Za-z0-9_.+-]+(/+[A-Za-z0-9_.+-]+)*$",
+    normalize: PathText.normalized
   ) { text in
     text.utf8.count <= 512
       && text.split(separator: "/", omittingEmptySubsequences: false).allSatisfy {
@@ -222,7 +253,9 @@ enum Grammar {
     text.utf8.allSatisfy { (33...126).contains($0) }
       && ["https://", "http://", "man:", "file:", "info:"].contains { text.hasPrefix($0) }
   }
-  static let urlPath = ScalarType("a path that starts with /", pattern: "^/") { text in
+  static let urlPath = ScalarType(
+    "a path that starts with /", pattern: "^/", normalize: PathText.percentEncoded
+  ) { text in
     text.hasPrefix("/") && text.utf8.count <= 1024 && text.utf8.allSatisfy { (33...126).contains($0) }
   }
   /// RFC 9110, 5.1, without the characters that nobody uses.
@@ -241,26 +274,6 @@ enum Grammar {
   ) { text in
     (1...4096).contains(text.utf8.count) && text.utf8.allSatisfy { (32...126).contains($0) }
       && text.utf8.first != 32 && text.utf8.last != 32
-  }
-  /// systemd.exec(5), process properties: one limit, or a soft and a hard one.
-  static let resourceLimit = ScalarType(
-    "a limit such as 65536, 8M, infinity or 1024:4096", pattern: "^[^:]+(:[^:]+)?$"
-  ) { text in
-    let parts = text.split(separator: ":", omittingEmptySubsequences: false)
-    return (1...2).contains(parts.count)
-      && parts.allSatisfy { part in
-        let digits = part.utf8.prefix { (48...57).contains($0) }.count
-        let unit = part.utf8.dropFirst(digits)
-        return part == "infinity"
-          || ((1...18).contains(digits) && unit.count <= 3
-            && unit.allSatisfy { (65...90).contains($0) || (97...122).contains($0) })
-      } && !isAboveItself(parts)
-  }
-
-  /// Whether a soft limit is above its hard one, as far as plain numbers show it.
-  private static func isAboveItself(_ parts: [Substring]) -> Bool {
-    let numbers = parts.compactMap { Int($0) }
-    return numbers.count == 2 && numbers[0] > numbers[1]
   }
   static let port = integer(1...65535, "a port from 1 to 65535")
 

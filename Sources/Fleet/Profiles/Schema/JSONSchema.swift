@@ -16,6 +16,7 @@ public enum JSONSchema {
     let shared = [
       reference, JSONValue.Member("content", SchemaDefinitions.content),
       JSONValue.Member("single-word", SchemaDefinitions.singleWord),
+      JSONValue.Member("literal", SchemaDefinitions.literal),
     ]
     return .object([
       "$schema": .string("https://json-schema.org/draft/2020-12/schema"),
@@ -49,6 +50,19 @@ private struct SchemaDefinitions {
     "type": .strings(["string", "number"]),
     "pattern": .string("^[^\\s,]+$"),
     "not": .object(["enum": .strings(Grammar.booleanSpellings.keys.sorted())]),
+  ])
+
+  /// An argument or a variable that is meant as written; see `ScalarType.isArgument`.
+  static let literal: JSONValue = .object([
+    "type": .string("object"),
+    "properties": .object([
+      "literal": .object([
+        "description": .string("Text whose `$` and `%` are meant for the program."),
+        "type": .strings(["string", "number", "boolean"]),
+      ])
+    ]),
+    "required": .strings(["literal"]),
+    "additionalProperties": .bool(false),
   ])
 
   /// A whole file, or a reference. What other files may add it need not have, but its own name it must.
@@ -175,6 +189,7 @@ private struct SchemaDefinitions {
 
   private func schema(of scalar: ScalarType) -> JSONValue {
     let canonical = canonicalSchema(of: scalar)
+    if scalar.isArgument { return anyOf([canonical, Self.reference("literal")]) }
     guard !scalar.aliases.isEmpty else { return canonical }
     let words = scalar.aliases.keys.sorted()
     guard scalar.choices.isEmpty else { return .object(["enum": .strings(scalar.choices + words)]) }
@@ -200,7 +215,7 @@ private struct SchemaDefinitions {
     case .string:
       return .object([
         "type": .strings(scalar.pattern == nil ? ["string", "number", "boolean"] : ["string", "number"]),
-        "pattern": scalar.pattern.map(JSONValue.string),
+        "pattern": scalar.valuePattern.map(JSONValue.string),
       ])
     }
   }

@@ -13,7 +13,7 @@ public enum ProfileRules {
       wrongTransport, postureOfOneNode, directoryTwice, reservedPath, noHardwareReport, earlierVersion,
       olderValue, literalPlaceholder, ignoredFile, unusedService, unknownDistribution,
       unusableModule,
-    ] + IntentRules.all + OutageRules.all + SecretValueRules.all + OwnSystemRules.all
+    ] + IntentRules.all + OutageRules.all + SecretValueRules.all + OwnSystemRules.all + InputRules.all
 
   static let unknownKey = Rule(
     "PR020", "unknown-key",
@@ -188,7 +188,7 @@ public enum ProfileRules {
     ignoreWhen: "The program replaces the placeholder itself.")
   static let ignoredFile = Rule(
     "PR053", "profile-not-read", .warning,
-    finds: "A file among the profiles whose name contains `.yaml` but does not end in it.",
+    finds: "A file among the profiles whose name contains `.yaml` but does not end in it, or a `fleet.yml`.",
     why: "imagegen does not read the file, so its node, role or service does not exist.",
     example: "nodes/node04.yaml.txt", instead: "nodes/node04.yaml",
     ignoreWhen: "It is a copy that you keep.")

@@ -7,16 +7,18 @@ enum Repair {
     if text.contains("\n") {
       let lines = text.split(whereSeparator: \.isNewline).map { trimmed(String($0)) }
       guard lines.allSatisfy(scalar.accepts) else { return nil }
-      if lines.count == 1 { return "write the value on the line of its key, without `|` or `>`" }
-      return scalar.isUnique ? "write each line as an item of its own" : nil
+      if lines.count == 1 { return "write the value on the line of its key, without `|`, `>` or `\\n`" }
+      return scalar.isUnique
+        ? "write each line as an item of its own"
+        : "write it on one line, or after `>` without empty lines or further indentation"
     }
     if plain != text, scalar.accepts(plain) {
       return text.unicodeScalars.contains(where: isWide)
         ? "replace the no-break space" : "remove the space at the beginning or end"
     }
-    if text.hasPrefix("/"), text.count > 1 {
+    if text.hasPrefix("/dev/") {
       // udev writes `_` for the spaces of a disk's name.
-      let path = trimmed(text).replacing(" ", with: text.hasPrefix("/dev/") ? "_" : "")
+      let path = trimmed(text).replacing(" ", with: "_")
       let withoutSlash = String(path.reversed().drop { $0 == "/" }.reversed())
       if withoutSlash != text, scalar.accepts(withoutSlash) { return "did you mean \(withoutSlash)?" }
     }

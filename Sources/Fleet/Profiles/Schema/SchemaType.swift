@@ -1,3 +1,5 @@
+internal import Diagnostics
+
 /// The grammar of a scalar: what a text must look like, in words and for the JSON Schema.
 struct ScalarType: Sendable {
   /// How editors see it.
@@ -15,6 +17,13 @@ struct ScalarType: Sendable {
     case never
   }
 
+  /// Why a text is refused, where "is not …" would name the wrong cause.
+  struct Refusal: Sendable {
+    /// The rest of a sentence that begins with the text.
+    let cause: String
+    let help: String
+  }
+
   /// What is expected, for messages: "a size such as 512MiB".
   let expected: String
   /// How editors see it.
@@ -29,9 +38,21 @@ struct ScalarType: Sendable {
   let isUnique: Bool
   /// Other spellings that a profile may use, each with the value that it stands for.
   let aliases: [String: String]
+  /// Spellings that stand for another value only when they have no quotes.
+  let unquotedAliases: [String: String]
   let listShorthand: ListShorthand
   /// Whether a final `+`, `-` or `=` belongs to a key of this type, and is not resolved when profiles are merged.
   let keepsListOperator: Bool
+  /// Whether a program gets the text as an argument or a variable. It may then be written as `{literal: TEXT}`.
+  private(set) var isArgument: Bool = false
+  /// Returns the usual spelling of a text, such as a path without its final slash.
+  let normalize: (@Sendable (String) -> String)?
+  /// Returns the grammar for the value of one key, where the keys of a mapping take different values.
+  let grammarForKey: (@Sendable (String) -> ScalarType)?
+  /// Returns the cause for which a text is refused, if `expected` does not explain it.
+  let refusal: (@Sendable (String) -> Refusal?)?
+  /// Returns a warning about an accepted text that is probably a mistake.
+  let warning: (@Sendable (String, Span) -> Diagnostic?)?
   /// What to do about a text that does not follow the grammar, where only this type knows.
   let help: (@Sendable (String) -> String?)?
   /// Whether the text follows the grammar.
@@ -40,7 +61,12 @@ struct ScalarType: Sendable {
   init(
     _ expected: String, _ jsonType: JSONType = .string, pattern: String? = nil,
     choices: [String] = [], range: ClosedRange<Int>? = nil, isUnique: Bool = false,
-    aliases: [String: String] = [:], listShorthand: ListShorthand = .word, keepsListOperator: Bool = false,
+    aliases: [String: String] = [:], unquotedAliases: [String: String] = [:],
+    listShorthand: ListShorthand = .word, keepsListOperator: Bool = false,
+    normalize: (@Sendable (String) -> String)? = nil,
+    grammarForKey: (@Sendable (String) -> ScalarType)? = nil,
+    refusal: (@Sendable (String) -> Refusal?)? = nil,
+    warning: (@Sendable (String, Span) -> Diagnostic?)? = nil,
     help: (@Sendable (String) -> String?)? = nil, accepts: @escaping @Sendable (String) -> Bool
   ) {
     self.help = help
@@ -51,9 +77,36 @@ struct ScalarType: Sendable {
     self.range = range
     self.isUnique = isUnique
     self.aliases = aliases
+    self.unquotedAliases = unquotedAliases
     self.listShorthand = listShorthand
     self.keepsListOperator = keepsListOperator
+    self.normalize = normalize
+    self.grammarForKey = grammarForKey
+    self.refusal = refusal
+    self.warning = warning
     self.accepts = accepts
+  }
+
+  /// The same grammar, for a text that a program gets as an argument or a variable.
+  var asArgument: ScalarType {
+    var argument = self
+    argument.isArgument = true
+    return argument
+  }
+
+  /// Whether the text may be written after `|` or `>`, which end it with a line break.
+  var acceptsBlockScalar: Bool { jsonType == .string && choices.isEmpty }
+
+  /// The pattern for a value as editors read it, which includes the final line breaks of a block scalar.
+  var valuePattern: String? {
+    pattern.map { acceptsBlockScalar && $0.hasSuffix("$") ? $0.dropLast() + "\\n*$" : $0 }
+  }
+
+  /// Returns the form in which composition and decoding see a text. A text that is refused stays as it is.
+  func canonicalForm(of written: String, isPlain: Bool) -> String {
+    if let alias = aliases[written] ?? (isPlain ? unquotedAliases[written] : nil) { return alias }
+    guard let normal = normalize?(written), normal != written, accepts(normal) else { return written }
+    return normal
   }
 
   /// Returns whether a single value clearly means a list of one. `false` does not, since it may mean an empty list.
@@ -218,6 +271,14 @@ extension SchemaType {
     switch self {
     case .list, .additive: true
     case .scalar, .value, .content, .map, .object, .variants, .either: false
+    }
+  }
+
+  /// Whether a list of these is a command line.
+  var isArgument: Bool {
+    switch self {
+    case .scalar(let scalar), .value(let scalar): scalar.isArgument
+    default: false
     }
   }
 

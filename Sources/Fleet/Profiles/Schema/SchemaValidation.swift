@@ -6,13 +6,16 @@ internal import YAMLSources
 struct SchemaValidation {
   /// Whether `key+`, `key-` and null mean something here.
   let isComposed: Bool
+  /// The document's bytes, which show how a scalar is written.
+  private let source: [UInt8]
   var report = Report()
   private(set) var canonicalForms: CanonicalForms = .init()
   /// Those of the keys that lead to the value at hand.
   private var examples: [(key: String, value: String)] = []
 
-  init(isComposed: Bool) {
+  init(isComposed: Bool, source: [UInt8]) {
     self.isComposed = isComposed
+    self.source = source
   }
 
   mutating func validate(_ node: YAMLNode, as type: SchemaType, key: String) {
@@ -77,11 +80,13 @@ struct SchemaValidation {
   }
 
   private mutating func validate(
-    _ node: YAMLNode, as scalar: ScalarType, key: String, takesReference: Bool
+    _ node: YAMLNode, as declared: ScalarType, key: String, takesReference: Bool
   ) {
+    let scalar = declared.grammarForKey?(key) ?? declared
     switch node.content {
     case .scalar(let written, let isPlain):
-      let text = scalar.aliases[written] ?? written
+      let line = isPlain ? written : removingFinalLineBreaks(from: written, at: node.span, for: scalar)
+      let text = scalar.canonicalForm(of: line, isPlain: isPlain)
       if text != written { canonicalForms.spellings[node.span] = text }
       if scalar.jsonType != .string, !isPlain {
         report.add(
@@ -92,15 +97,35 @@ struct SchemaValidation {
       } else if node.isNull {
         invalid(node, "\(key) has no value", help: help(onAbsence: text), scalar)
       } else if !scalar.accepts(text) {
+        let refusal = scalar.refusal?(text)
         invalid(
-          node, "\(quoted(text)) is not \(scalar.expected)",
-          help: ContainerHabits.help(for: node, of: key) ?? Repair.help(for: text, scalar), scalar)
+          node, "\(quoted(text)) \(refusal?.cause ?? "is not \(scalar.expected)")",
+          help: ContainerHabits.help(for: node, of: key) ?? UnitHabits.help(for: text, of: key) ?? refusal?
+            .help
+            ?? Repair.help(for: text, scalar), scalar)
       } else if takesReference {
         reportPlaceholder(in: text, node)
+      } else if let warning = scalar.warning?(text, node.span) {
+        report.add(warning)
       }
+    case .mapping(let entries) where scalar.isArgument && entries.count == 1 && entries[0].key == "literal":
+      guard entries[0].value.scalarText != nil else {
+        return wrongType(entries[0].value, expected: scalar.expected, key: "literal")
+      }
+      canonicalForms.literals.insert(node.span)
+      validate(entries[0].value, as: scalar, key: key, takesReference: false)
     case .mapping where takesReference: validateReference(node)
     case .mapping, .sequence: wrongType(node, expected: scalar.expected, key: key)
     }
+  }
+
+  /// Removes the line breaks that `|` and `>` leave at the end of a text, if the grammar takes a single line.
+  /// A `\n` between quotes was typed on purpose, so it stays.
+  private func removingFinalLineBreaks(from text: String, at span: Span, for scalar: ScalarType) -> String {
+    guard text.utf8.last == UInt8(ascii: "\n"), scalar.acceptsBlockScalar, !scalar.accepts(text),
+      source.indices.contains(Int(span.start)), "|>".utf8.contains(source[Int(span.start)])
+    else { return text }
+    return String(text.reversed().drop { $0 == "\n" }.reversed())
   }
 
   private func help(onAbsence text: String) -> String {
@@ -132,12 +157,13 @@ struct SchemaValidation {
     }
     for item in elements { validate(item, as: element, key: key) }
     if element.isUnique { reportRepeated(elements, key: key) }
+    if element.isArgument { report.merge(ArgumentBoundaryCheck.report(on: elements)) }
   }
 
   private mutating func reportRepeated(_ elements: [YAMLNode], key: String) {
     var first: [String: Span] = [:]
     for element in elements {
-      guard let word = element.scalarText else { continue }
+      guard let word = canonicalForms.spellings[element.span] ?? element.scalarText else { continue }
       if let span = first[word] {
         report.add(
           Diagnostic(
@@ -153,8 +179,12 @@ struct SchemaValidation {
     guard case .mapping(let entries) = node.content else {
       return wrongType(node, expected: "a mapping", key: name)
     }
-    for entry in entries {
+    for (index, entry) in entries.enumerated() {
       let (entryName, listOperator) = key.keepsListOperator ? (entry.key, nil) : ListOperator.split(entry.key)
+      if index > 0, !value.mayBeEmpty, let error = ArgumentBoundaryCheck.splitValue(at: index, in: entries) {
+        report.add(error)
+        continue
+      }
       if listOperator != nil, key.accepts(entryName) {
         guard isComposed, listOperator != .replace, case .list = value else {
           misplacedOperator(entry, name: entryName)

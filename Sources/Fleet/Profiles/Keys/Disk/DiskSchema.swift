@@ -249,7 +249,7 @@ enum DiskSchema {
         "format", .scalar(Grammar.choice(["ext4", "xfs", "btrfs", "f2fs", "zfs"])), "File system type.",
         default: .described("`btrfs` and `zfs` in layouts of that name, else `ext4`"), example: "xfs"),
       Field(
-        "mount", .scalar(Grammar.text), "Mount point.",
+        "mount", .scalar(Grammar.mountPath), "Mount point.",
         default: .described("`/` for root, `/var/lib` for data, `/var/log` for log, else `/NAME`"),
         example: "/srv/backup"),
       options,
@@ -274,11 +274,12 @@ enum DiskSchema {
         "format", .scalar(Grammar.choice(["ext4", "xfs", "btrfs", "vfat", "f2fs"])), "File system on it.",
         example: "ext4"),
       Field(
-        "mount", .scalar(Grammar.text), "Mount point of the file system.",
+        "mount", .scalar(Grammar.mountPath), "Mount point of the file system.",
         default: .described("not mounted"), effect: .fileSystem, example: "/srv"),
       options.with(.fileSystem),
       Field(
-        "mkfs", .list(.scalar(Grammar.toolArgument), minimum: 1), "Arguments of mkfs.", effect: .fileSystem,
+        "mkfs", .list(.scalar(Grammar.toolArgument.asArgument), minimum: 1), "Arguments of mkfs.",
+        effect: .fileSystem,
         example: "[-m, \"1\"]"),
       Field(
         "subvolumes", .map(key: Grammar.subvolume, value: .object(subvolume)), "Subvolumes of btrfs.",
@@ -324,7 +325,8 @@ enum DiskSchema {
         "discard", .scalar(Grammar.boolean), "Whether free blocks are reported to the disk.",
         default: .described("`true`"), example: "false"),
       Field(
-        "cryptsetup", .list(.scalar(Grammar.toolArgument), minimum: 1), "Arguments of cryptsetup luksFormat.",
+        "cryptsetup", .list(.scalar(Grammar.toolArgument.asArgument), minimum: 1),
+        "Arguments of cryptsetup luksFormat.",
         example: "[--iter-time, \"5000\"]"),
     ] + content(isEncrypted: true))
 
@@ -332,7 +334,7 @@ enum DiskSchema {
     "a subvolume",
     [
       Field(
-        "mount", .scalar(Grammar.text), "Mount point.", default: .described("not mounted by itself"),
+        "mount", .scalar(Grammar.mountPath), "Mount point.", default: .described("not mounted by itself"),
         example: "/home"),
       options,
       Field(
@@ -371,7 +373,7 @@ enum DiskSchema {
         "Format of the superblock. Firmware reads an ESP only with 1.0.",
         default: .described("mdadm's own, 1.2"), example: "\"1.0\""),
       Field(
-        "mdadm", .list(.scalar(Grammar.toolArgument), minimum: 1), "Arguments of mdadm --create.",
+        "mdadm", .list(.scalar(Grammar.toolArgument.asArgument), minimum: 1), "Arguments of mdadm --create.",
         example: "[--assume-clean]"),
       Field(
         "partitions", partitions, "Partitions on the array, instead of one content.",
@@ -392,11 +394,12 @@ enum DiskSchema {
 
   // MARK: ZFS
 
-  private static let properties = SchemaType.map(key: Grammar.property, value: .scalar(Grammar.text))
+  private static let properties = SchemaType.map(key: Grammar.property, value: .scalar(Grammar.propertyValue))
 
   private static let datasetUse = [
     Field(
-      "mount", .scalar(Grammar.text), "Mount point.", default: .described("not mounted"), example: "/srv"),
+      "mount", .scalar(Grammar.mountPath), "Mount point.", default: .described("not mounted"), example: "/srv"
+    ),
     options,
     Field(
       "properties", properties, "Properties of the dataset (zfsprops(7)).", example: "{compression: zstd}"),
@@ -472,7 +475,7 @@ extension Grammar {
   /// disko writes paths of devices into a shell script: these have nothing that means something there.
   static let device = ScalarType(
     "a device path such as /dev/disk/by-id/virtio-node01", pattern: "^/[A-Za-z0-9#+,.:=@_/%\\\\-]+$",
-    isUnique: true
+    isUnique: true, normalize: PathText.normalized
   ) { text in path.accepts(text) && text.utf8.allSatisfy { (isPlain($0) && $0 != 94) || $0 == 35 || $0 == 92 }
   }
   static let swapFile = ScalarType(
@@ -488,7 +491,9 @@ extension Grammar {
     "a partition name without quotes, `$` and `/`", pattern: "^[^ \"$`/]([^\"$`/]*[^ \"$`/])?$",
     isUnique: true
   ) { isQuotable($0) && !$0.contains("/") && $0.utf8.count <= 72 }
-  static let mountPoint = ScalarType("a mount point such as /tmp", pattern: "^/", isUnique: true) {
+  static let mountPoint = ScalarType(
+    "a mount point such as /tmp", pattern: "^/", isUnique: true, normalize: PathText.normalizedDirectory
+  ) {
     $0 == "/" || path.accepts($0)
   }
   static let diskLabel = ScalarType(
@@ -526,6 +531,11 @@ extension Grammar {
         (97...122).contains($0) || (48...57).contains($0) || [45, 46, 58, 95].contains($0)
       }
   }
+  /// ZFS takes `on` and `off` for its own properties. One with a colon belongs to another program.
+  static let propertyValue: ScalarType = ScalarType(
+    text.expected, grammarForKey: { $0.contains(":") ? text : nativePropertyValue }, accepts: text.accepts)
+  private static let nativePropertyValue: ScalarType = ScalarType(
+    text.expected, unquotedAliases: truthAliases(true: "on", false: "off"), accepts: text.accepts)
   static let hybridType = ScalarType("a type such as 0x0c", pattern: "^0x[0-9a-f]{2}$") { text in
     text.utf8.count == 4 && text.hasPrefix("0x")
       && text.utf8.dropFirst(2).allSatisfy {

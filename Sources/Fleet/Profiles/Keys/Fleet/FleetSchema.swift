@@ -111,7 +111,7 @@ enum FleetSchema {
         "Most nodes of one service that restart together, after the first has gone alone. `--at-once` overrides it.",
         default: .described("a third of the service's nodes"), example: "25%"),
       Field(
-        "after", .either(.scalar(Grammar.text), .list(.scalar(Grammar.text), minimum: 1)),
+        "after", .either(.scalar(Grammar.text), .list(.scalar(Grammar.text.asArgument), minimum: 1)),
         "Program that gets the result of each rollout and rollback as JSON, on the operator's machine: a path relative to this file, or that and its arguments.",
         example: "./notify"),
     ])

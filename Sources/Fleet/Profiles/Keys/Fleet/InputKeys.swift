@@ -41,7 +41,8 @@ extension FleetSchema {
   ) { FlakeReference(url: $0) != nil }
 
   private static let subdirectory = ScalarType(
-    "a relative path such as nix/server", pattern: Grammar.sibling.pattern
+    "a relative path such as nix/server", pattern: Grammar.sibling.pattern,
+    normalize: PathText.normalizedDirectory
   ) {
     Grammar.relativePath.accepts($0) && Grammar.sibling.accepts($0)
   }

@@ -77,7 +77,8 @@ extension NodeSchema {
   }
 
   private static let place = ScalarType(
-    "an absolute path, or one relative to the fleet's directory", pattern: "^[^ ]+$"
+    "an absolute path, or one relative to the fleet's directory", pattern: "^[^ ]+$",
+    normalize: PathText.normalizedDirectory, refusal: PathText.characterRefusal
   ) { Grammar.path.accepts($0) || Grammar.sibling.accepts($0) }
 
   private static let kernelPackage = ScalarType(

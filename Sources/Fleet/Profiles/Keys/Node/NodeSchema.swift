@@ -103,8 +103,8 @@ enum NodeSchema {
       "The BMC that switches the machine. With an `address`, it needs `protocol`, `user` and `secret`.",
       effect: .command("power"), example: "{protocol: redfish, address: 10.0.9.11, user: admin, secret: bmc}"),
     Field(
-      "sysctl", .map(key: sysctlKey, value: .scalar(sysctlValue)),
-      "sysctl settings. On Debian and Ubuntu, one that is removed gets the value back that it had before.",
+      "sysctl", .map(key: sysctlKey, value: .scalar(SysctlValue.grammar)),
+      "sysctl settings; `true` and `false` mean 1 and 0. On Debian and Ubuntu, one that is removed gets the value back that it had before.",
       effect: .outputs([.nixos, .files]), example: "{vm.swappiness: 10}"),
     Field(
       "kernel", .object(kernel), "Kernel modules and arguments.",
@@ -121,7 +121,7 @@ enum NodeSchema {
       "mirrors", .object(MirrorKeys.schema), "Where a Debian that imagegen installs gets its packages.",
       effect: .installedDebian, example: "{main: \"http://mirror.my.example/debian\"}"),
     Field(
-      "secrets-directory", .scalar(Grammar.path),
+      "secrets-directory", .scalar(Grammar.directoryPath),
       "Default directory for delivered secrets.",
       default: .described("`/etc/nixos/secrets` on NixOS, else `/etc/imagegen/secrets`"),
       example: "/etc/mycloud/secrets"),
@@ -224,7 +224,7 @@ enum NodeSchema {
         effect: .installation(isInBootImage: true, instead: "add them to the node's initrd yourself"),
         example: "[megaraid_sas]"),
       Field(
-        "arguments", .list(.scalar(kernelWord), minimum: 0), "Kernel command line arguments.",
+        "arguments", .list(.scalar(kernelWord.asArgument), minimum: 0), "Kernel command line arguments.",
         effect: .installation(isInBootImage: true, instead: "set them in the node's boot loader"),
         example: "[console=ttyS0]"),
     ])
@@ -247,10 +247,6 @@ enum NodeSchema {
     }
     return parts.count > 1 && text.utf8.count <= 255 && isPart(parts[0], false)
       && parts.dropFirst().allSatisfy { isPart($0, true) }
-  }
-
-  private static let sysctlValue = ScalarType("a sysctl value") { text in
-    !text.isEmpty && text.utf8.allSatisfy { (32...126).contains($0) } && text.utf8.count <= 256
   }
 
   private static let kernelModule = ScalarType(

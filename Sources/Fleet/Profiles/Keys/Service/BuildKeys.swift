@@ -12,7 +12,7 @@ extension ServiceSchema {
         "a build step",
         [
           Field(
-            "command", .list(.scalar(Grammar.lines), minimum: 1), required: true,
+            "command", .list(.scalar(Grammar.lines.asArgument), minimum: 1), required: true,
             "Command that runs on your machine, in the directory of `source`.",
             example: "[cargo, build, --release]"),
           Field(

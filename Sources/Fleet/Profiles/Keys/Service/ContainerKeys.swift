@@ -39,7 +39,7 @@ extension ServiceSchema {
 
   private static let containerSettings: [Field] = [
     Field(
-      "entrypoint", .list(.scalar(Grammar.lines), minimum: 1),
+      "entrypoint", .list(.scalar(Grammar.lines.asArgument), minimum: 1),
       "Program and first arguments, in place of the image's `ENTRYPOINT` and `CMD`. `command` follows them.",
       example: "[/usr/bin/worker]"),
     Field(

@@ -8,7 +8,7 @@ extension ServiceSchema {
     "a file",
     [
       Field(
-        "path", .scalar(Grammar.path), "Path of the file.",
+        "path", .scalar(Grammar.fileOrDirectoryPath), "Path of the file.",
         default: .described("`/etc/SERVICE/NAME.FORMAT`, or `/etc/SERVICE/NAME` for a directory"),
         example: "/etc/store/store.toml"),
       Field(
@@ -80,6 +80,12 @@ extension ServiceResolution {
       let suffix = format == "text" ? "conf" : node["source"]?.scalarText.map(Self.suffix) ?? format
       let mode = FileMode(template.sourceTexts[name.value]?.isExecutable == true ? 0o755 : 0o644)
       let standard = TargetPath("/etc/\(service)/\(name.value).\(suffix)") ?? .root
+      if let path = node.text("path"), let refusal = PathText.refusal(of: path.value) {
+        evaluation.add(
+          Diagnostic(
+            ProfileRules.invalidValue, "\"\(path.value)\" \(refusal.cause)", at: path.span, help: refusal.help
+          ))
+      }
       evaluation.service.files.append(
         ConfigurationFile(
           name: name, path: node.sourced("path", TargetPath.init, default: standard, named: "file.path"),
@@ -186,7 +192,8 @@ extension ServiceResolution {
     for entry in written {
       evaluation.checkSecretPath(entry.value, named: entry.key, kind)
       guard let name = VariableName(entry.key), let value = evaluation.text(entry.value) else { continue }
-      entries.append(EnvironmentEntry(name: Sourced(name, entry.origin), value: value))
+      entries.append(
+        EnvironmentEntry(name: Sourced(name, entry.origin), value: value, isLiteral: entry.value.isLiteral))
     }
     return entries
   }

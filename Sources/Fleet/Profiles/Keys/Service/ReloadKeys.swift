@@ -5,7 +5,8 @@ internal import YAMLSources
 /// `validate` and `reload`.
 extension ServiceSchema {
   static let reload: ScalarType = ScalarType(
-    "true, false or a signal such as SIGHUP", aliases: Grammar.booleanSpellings
+    "true, false or a signal such as SIGHUP", aliases: Grammar.booleanSpellings,
+    normalize: { "SIG" + $0.uppercased().trimmingPrefix("SIG") }
   ) { text in
     Grammar.truth(text) != nil || ["SIGHUP", "SIGUSR1", "SIGUSR2", "SIGWINCH"].contains(text)
   }

@@ -14,7 +14,7 @@ enum ServiceSchema {
   /// What `override` may change: everything but the name.
   static let partial = ObjectSchema("a service", fields)
 
-  static let word = SchemaType.value(Grammar.text)
+  static let word = SchemaType.value(Grammar.text.asArgument)
 
   static let fields: [Field] = [
     Field(
@@ -80,12 +80,12 @@ enum ServiceSchema {
         "true with `state` or `writes`, and for an existing unit that a service depends on"),
       effect: .command("deploy"), example: "false"),
     Field(
-      "writes", .list(.scalar(Grammar.path), minimum: 0),
+      "writes", .list(.scalar(Grammar.directoryPath), minimum: 0),
       "Other directories that the service writes to. A missing one is created for its user; an existing one stays as it is.",
       example: "[/srv/exports]"),
-    Field("runtime-directory", .scalar(Grammar.fileName), "Directory in /run.", example: "store"),
+    Field("runtime-directory", .scalar(Grammar.directoryName), "Directory in /run.", example: "store"),
     Field(
-      "working-directory", .scalar(Grammar.path), "Working directory of the service.",
+      "working-directory", .scalar(Grammar.directoryPath), "Working directory of the service.",
       example: "/var/lib/store"),
     Field(
       "user", .scalar(Grammar.account), "Static user.", default: .described("a dynamic one (`DynamicUser=`)"),
@@ -102,7 +102,7 @@ enum ServiceSchema {
       effect: .outputs([.files]), example: "{path: /etc/store/env, entries: {NODE_NAME: {node: name}}}"),
     Field("sandbox", .object(sandbox), "Sandbox preset and exceptions.", example: "{preset: network-daemon}"),
     Field(
-      "limits", .map(key: Grammar.choice(limitNames), value: .scalar(Grammar.resourceLimit)),
+      "limits", .map(key: Grammar.choice(ResourceLimit.names), value: .scalar(ResourceLimit.grammar)),
       "Resource limits, as in the Limit…= directives.", example: "{nofile: 65536}"),
     Field(
       "files", .map(key: Grammar.name, value: .object(file)), "Configuration files, by name.",
@@ -160,11 +160,6 @@ enum ServiceSchema {
 
   static let statuses = SchemaType.list(
     .scalar(Grammar.integer(100...599, "an HTTP status")), minimum: 1)
-
-  private static let limitNames = [
-    "cpu", "fsize", "data", "stack", "core", "rss", "nofile", "as", "nproc", "memlock", "locks", "sigpending",
-    "msgqueue", "nice", "rtprio", "rttime",
-  ]
 }
 
 extension Grammar {

@@ -12,7 +12,7 @@ extension ServiceSchema {
         default: .described("the service name"), example: "store/data"),
       Field("size", .scalar(Grammar.size), "Expected size.", example: "10GiB"),
       Field(
-        "at", .scalar(Grammar.path), "Path of the directory in the service's container.",
+        "at", .scalar(Grammar.directoryPath), "Path of the directory in the service's container.",
         default: .described("its path on the host"), example: "/data"),
     ])
 }

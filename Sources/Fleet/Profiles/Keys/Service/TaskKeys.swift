@@ -40,7 +40,7 @@ extension ServiceSchema {
         "environment", .map(key: Grammar.variable, value: word), "More variables for the script.",
         example: "{NODE: {node: name}}"),
       Field(
-        "example", .list(.scalar(Grammar.text), minimum: 0), "Arguments that the runbook shows.",
+        "example", .list(.scalar(Grammar.text.asArgument), minimum: 0), "Arguments that the runbook shows.",
         example: "[--full]"),
       Field(
         "timeout", .scalar(Grammar.limit), "Time after which the script is killed.", default: .value("5min"),

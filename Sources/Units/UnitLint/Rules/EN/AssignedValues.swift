@@ -63,7 +63,9 @@ enum AssignedValues {
         report.add(
           item.atValue(
             expansion, "systemd does not expand '\(word.text)'", word.range,
-            help: "write the value itself, or use a specifier such as %t or %S"))
+            help: item.unit.isGenerated
+              ? "write the value itself; if the program expands it, write `\(name): {literal: \"…\"}` in `environment`"
+              : "write the value itself, or use a specifier such as %t or %S"))
       }
     })
 

@@ -1,0 +1,94 @@
+internal import Diagnostics
+internal import YAMLSources
+
+/// Warns about variables and specifiers in a service's commands and variables, which reach the program unexpanded.
+struct ExpansionCheck {
+  private let service: YAMLNode
+  private let advice: ExpansionAdvice
+  private var report: Report = Report()
+
+  static func report(on service: YAMLNode) -> Report {
+    var check = ExpansionCheck(service: service, advice: ExpansionAdvice(service: service))
+    check.checkCommands()
+    check.checkVariables()
+    return check.report
+  }
+
+  private mutating func checkCommands() {
+    let entrypoint = service["container"]?["entrypoint"]?.elements ?? []
+    check(entrypoint, in: .entrypoint)
+    check(service["command"]?.elements ?? [], in: .command, after: entrypoint)
+    check(service["reload"]?.elements ?? [], in: .reload)
+    check(service["validate"]?.elements ?? [], in: .validation)
+    for probe in service["health"]?.entries ?? [] {
+      check(probe.value["command"]?.elements ?? [], in: .probe)
+    }
+    for (_, node) in service.named("program") + service.named("files") {
+      check(node["build"]?["command"]?.elements ?? [], in: .build)
+    }
+  }
+
+  private mutating func check(
+    _ command: [YAMLNode], in place: ExpansionAdvice.Place, after prefix: [YAMLNode] = []
+  ) {
+    guard command.contains(where: mayHaveExpansion) else { return }
+    let arguments = ScriptArguments((prefix + command).map(word))
+    for (index, item) in command.enumerated() where mayHaveExpansion(item) {
+      let position = prefix.count + index
+      guard let text = item.scalarText, !arguments.isScript(at: position) else { continue }
+      let variables = Expansion.variables(in: text, declared: advice.declaredNames)
+      // A build step does not run in a unit.
+      let specifiers =
+        place == .build || arguments.isFormat(at: position) ? [] : Expansion.specifiers(in: text)
+      let expansions = (variables + specifiers).sorted { $0.range.lowerBound < $1.range.lowerBound }
+      guard let first = expansions.first else { continue }
+      warn(about: first, in: item, help: advice.help(for: expansions, at: index, of: command, in: place))
+    }
+  }
+
+  private mutating func checkVariables() {
+    // EN005 reports the variables in a unit's Environment=. Those of a container are not the unit's.
+    let isInUnit = service["container"] == nil && !ServiceShape.isFilesOnly(service)
+    check(variables: service["environment"], areInUnit: isInUnit)
+    check(variables: service["environment-file"]?["entries"], areInUnit: false)
+    for (_, task) in service.named("tasks") { check(variables: task["environment"], areInUnit: false) }
+  }
+
+  private mutating func check(variables: YAMLNode?, areInUnit: Bool) {
+    for entry in variables?.entries ?? [] where mayHaveExpansion(entry.value) {
+      guard let text = entry.value.scalarText, !ScriptArguments.namesFormat(entry.key) else { continue }
+      let variables = Expansion.variables(in: text, declared: advice.declaredNames)
+      if areInUnit, variables.contains(where: isReportedByLint) { continue }
+      let expansions = (variables + Expansion.specifiers(in: text)).sorted {
+        $0.range.lowerBound < $1.range.lowerBound
+      }
+      guard let first = expansions.first else { continue }
+      warn(about: first, in: entry.value, help: advice.help(for: expansions, in: entry, isInUnit: areInUnit))
+    }
+  }
+
+  private func isReportedByLint(_ expansion: Expansion) -> Bool {
+    guard case .variable(let name) = expansion.kind else { return false }
+    return name.prefix { !$0.isLowercase }.count > 1
+  }
+
+  private func mayHaveExpansion(_ node: YAMLNode) -> Bool {
+    !node.isLiteral && node.scalarText?.utf8.contains(where: "$%".utf8.contains) == true
+  }
+
+  /// Returns the text of an argument, the file of a program, or an empty text for any other reference.
+  private func word(of item: YAMLNode) -> String {
+    guard let name = item["program"]?.scalarText else { return item.scalarText ?? "" }
+    let program = service["program"]?[name]
+    return (program?["path"] ?? program?["executable"])?.scalarText ?? name
+  }
+
+  private mutating func warn(about expansion: Expansion, in node: YAMLNode, help: String) {
+    let text = node.scalarText ?? ""
+    report.add(
+      Diagnostic(
+        InputRules.unexpandedText, "\(text[expansion.range]) is not expanded, so the program gets it as text",
+        at: node.span,
+        help: "\(help); if the text is meant, write `{literal: \(YAMLScalar.quoted(text))}`"))
+  }
+}
