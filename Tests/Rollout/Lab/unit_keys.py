@@ -14,7 +14,7 @@ PACKAGE_UNITS = {
     "path": "[Path]\nPathExists=/run/never\n[Install]\nWantedBy=paths.target",
     "mount": "[Mount]\nWhat=none\nWhere=/NAME\nType=tmpfs\n[Install]\nWantedBy=local-fs.target",
 }
-# For each key, a value and what `systemctl show` then prints. Keys without that have no property, or act outside the unit.
+# For each key, a value and the property or credential that the unit then has. The other keys act outside the unit.
 KEYS = {
     "description": ("A probed service", None),
     "documentation": (["https://my.example/probed"], r"Documentation=.*my\.example/probed"),
@@ -44,7 +44,7 @@ KEYS = {
     "runtime-directory": ("NAME", "(RuntimeDirectory=|ReadWritePaths=-?/run/)NAME"),
     "working-directory": ("/usr/share", "WorkingDirectory=/usr/share"),
     "user": ("daemon", None),
-    "credentials": ({"token": {"secret": "token"}}, "LoadCredential=."),
+    "credentials": ({"token": {"secret": "token"}}, "token$"),
     "environment": ({"MARK": "hello"}, "Environment=.*MARK=hello"),
     "environment-file": ({"path": "/etc/NAME.env", "entries": {"MARK": "hello"}}, None),
     "sandbox": ({"preset": "application"}, "MemoryDenyWriteExecute=no"),
@@ -101,7 +101,8 @@ class Keys(ProbedCase):
         wrong = []
         for name, (key, form) in cases.items():
             if KEYS[key][1]:
-                properties = self.on(f"systemctl show {name}.{'service' if form == 'generated' else form}")
+                unit = f"{name}.{'service' if form == 'generated' else form}"
+                properties = self.on(f"systemctl show {unit}; ! test -e /run/credentials/{unit} || ls /run/credentials/{unit}")
                 if bool(re.search("^" + KEYS[key][1].replace("NAME", name), properties, re.MULTILINE)) == (name in reported):
                     wrong.append((key, form, name in reported))
         self.assertFalse(wrong)

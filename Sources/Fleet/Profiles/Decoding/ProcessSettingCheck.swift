@@ -39,9 +39,10 @@ enum ProcessSettingCheck {
     // Tasks and `validate` get the directory and the secrets too.
     if service["tasks"] == nil, service["validate"] == nil {
       keys.append(["working-directory"])
-      let usesValues = service.hasSecretValue
+      // With a `user` or a path, a secret is a file that the package can read. A value is filled into one.
+      let areDelivered = service["user"] != nil || service.hasSecretValue
       for credential in service["credentials"]?.entries ?? []
-      where !usesValues && credential.value["path"] == nil && credential.value["paths"] == nil {
+      where !areDelivered && credential.value["path"] == nil && credential.value["paths"] == nil {
         keys.append(["credentials", credential.key])
       }
     }
