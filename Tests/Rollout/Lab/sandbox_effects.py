@@ -220,3 +220,18 @@ class Sandboxes(ProbedCase):
 
 class Debian12(Sandboxes):
     debian = "12"
+
+
+class Home(ProbedCase):
+    offered = ("qbittorrent-nox",)
+
+    def test_a_program_that_needs_a_home_starts_from_this_version(self):
+        service = {"packages": ["qbittorrent-nox"], "program": {"client": {"path": "/usr/bin/qbittorrent-nox"}},
+                   "command": [{"program": "client"}, "--webui-port=8080"], "user": "torrent", "state": {"data": "1GiB"},
+                   "ports": {"web": {"tcp": 8080, "from": ["peers"]}}, "sandbox": {"preset": "application"},
+                   "health": {"ready": {"tcp": "web"}}}
+        self.declare({"torrent": service})
+        self.assertIn("RO020", self.lab.deploy(status=1))
+        self.declare({"torrent": service}, "0.6.0")
+        self.deploy()
+        self.assertIn(".config", self.on("ls -A /var/lib/torrent").split())
