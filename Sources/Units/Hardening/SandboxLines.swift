@@ -59,7 +59,8 @@ struct SandboxLines {
     if !current.capabilities.contains(capability.name) {
       append(capability.name, to: "CapabilityBoundingSet", origin: origin)
     }
-    if !isRoot, !current.ambientCapabilities.contains(capability.name) {
+    // After it has installed a filter that allows capset, systemd 257 takes CAP_SETUID even from root unless it is ambient.
+    if !isRoot || capability.name == "CAP_SETUID", !current.ambientCapabilities.contains(capability.name) {
       append(capability.name, to: "AmbientCapabilities", origin: origin)
     }
     for call in capability.systemCalls where isRestricting("SystemCallFilter") && !allows(call: call) {
