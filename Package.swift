@@ -216,6 +216,7 @@ let package = Package(
         "Hardening", "SystemdUnits",
       ],
       resources: true),
+    module("Units/SandboxAdvice", ["Diagnostics", "FleetModel", "Hardening", "NodeUnits", "SystemdUnits"]),
 
     // Output: what `build` writes
     module(
@@ -264,7 +265,8 @@ let package = Package(
         "Artifacts", "BootSimulation", "BringUp", "BundleEmission", "CompanionLint", "DebianInstallation",
         "Diagnostics", "Digests", "DiskPlanning",
         "Encodings", "FleetModel", "FleetRules", "Hardening", "Host", "NetbootEmission", "NixEmission",
-        "NodeFiles", "NodeUnits", "Pictures", "Profiles", "Reports", "SystemdUnits", "UnitGraphs", "UnitLint",
+        "NodeFiles", "NodeUnits", "Pictures", "Profiles", "Reports", "SandboxAdvice", "SystemdUnits",
+        "UnitGraphs", "UnitLint",
       ]),
     module(
       "Output/Publishing",
@@ -324,8 +326,8 @@ let package = Package(
       "Rollout/Deployment",
       [
         "BringUp", "BundleEmission", "Bundles", "Diagnostics", "Digests", "Encodings", "FleetAccess",
-        "FleetModel", "Hardening", "Host", "NodeConnections", "NodeFiles", "NodeUnits", "Pipeline",
-        "Profiles", "RolloutPlanning", "SecretGeneration", "SecretStore", "SystemdUnits",
+        "FleetModel", "Host", "NodeConnections", "NodeFiles", "NodeUnits", "Pipeline",
+        "Profiles", "RolloutPlanning", "SandboxAdvice", "SecretGeneration", "SecretStore", "SystemdUnits",
       ]),
 
     // Provisioning: installing a system on a machine
@@ -375,9 +377,9 @@ let package = Package(
       "Rehearsal/Labs",
       [
         "BootImages", "BootRoots", "BundleEmission", "Bundles", "Diagnostics", "Digests",
-        "Encodings",
+        "Encodings", "FleetAccess",
         "FleetModel", "Host", "NetbootCheck", "NetbootEmission", "NetbootPublishing", "NodeUnits", "Pipeline",
-        "Profiles", "RolloutPlanning", "SecretKeeping", "SecretStore",
+        "Profiles", "RolloutPlanning", "SandboxAdvice", "SecretKeeping", "SecretStore", "SystemdUnits",
       ], resources: true),
 
     // Tool: the command line
@@ -555,12 +557,13 @@ let package = Package(
         "Repository", "Requirements", "SecretGeneration", "SecretStore",
       ]),
     tests(of: "Rollout/RolloutPlanning", ["Diagnostics", "FleetModel", "SeededRandom"]),
+    tests(of: "Units/SandboxAdvice", ["Diagnostics", "FleetModel", "Host", "Pipeline", "Profiles"]),
     tests(of: "Rollout/NodeConnections", ["Bundles", "Diagnostics", "Encodings", "Host", "Requirements"]),
     tests(of: "Rollout/FleetAccess", ["FleetModel", "NodeConnections"]),
     tests(of: "Rollout/RemoteCommands"),
     tests(
       of: "Rollout/Deployment",
-      ["Bundles", "Diagnostics", "Encodings", "FleetAccess", "FleetModel", "Hardening", "Host"]),
+      ["Bundles", "Diagnostics", "Encodings", "FleetAccess", "FleetModel", "Host"]),
     tests(
       of: "Provisioning/MachineInstallation",
       [
@@ -621,7 +624,8 @@ if Context.environment["IMAGEGEN_DEBIAN_ROOT"] != nil {
 let unoptimised: Set<String> = [
   "ChangeReview", "CommandLineKit", "Deployment", "DiskImages", "DiskRepair", "FleetAccess", "FleetStatus",
   "ImagegenCommands", "Installer", "Labs", "MachineInstallation", "NodeConnections", "PortableInstaller",
-  "Power", "RackInstallation", "RemoteCommands", "SecretKeeping", "Starters", "SystemAssembly",
+  "Power", "RackInstallation", "RemoteCommands", "SandboxAdvice", "SecretKeeping", "Starters",
+  "SystemAssembly",
 ]
 if let variant, variant != .unoptimisedInstaller {
   // The installer is compiled in a directory of its own.

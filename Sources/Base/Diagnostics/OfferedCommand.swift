@@ -38,6 +38,7 @@ public struct OfferedCommand: CustomStringConvertible, Sendable {
     case labDown = "lab down"
     case labOn = "lab on"
     case labDeploy = "lab deploy"
+    case labDrill = "lab drill"
     case labExec = "lab exec"
     case labRun = "lab run"
   }

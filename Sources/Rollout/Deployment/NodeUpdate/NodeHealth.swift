@@ -3,6 +3,7 @@ internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
+internal import SandboxAdvice
 
 /// Checks the health of a node after its switch, and shows the journals of units that fail.
 struct NodeHealth: NodeOperation {

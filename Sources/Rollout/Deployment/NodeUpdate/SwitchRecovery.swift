@@ -6,6 +6,7 @@ internal import FleetModel
 internal import Host
 internal import NodeConnections
 internal import RolloutPlanning
+internal import SandboxAdvice
 
 /// Rolls a node back after a failed switch. It always queries what the node runs, and never assumes it.
 struct SwitchRecovery: NodeOperation {
@@ -152,6 +153,8 @@ struct SwitchRecovery: NodeOperation {
   private func advice(for units: [String]) -> String {
     step.rollbackTarget != nil && units.contains(where: node.profile.existingUnits.contains)
       ? "restore the service's earlier `health` if that has changed, or fix the cause"
-      : step.socketAdvice(for: node.services(withUnits: units)) ?? "fix the cause"
+      : step.socketAdvice(for: node.services(withUnits: units))
+        ?? units.lazy.compactMap { ServiceSandbox(unit: $0, on: node.profile)?.generalAdvice }.first
+        ?? "fix the cause"
   }
 }

@@ -7,6 +7,7 @@ internal import NodeConnections
 internal import NodeFiles
 internal import NodeUnits
 internal import RolloutPlanning
+internal import SandboxAdvice
 internal import SystemdUnits
 
 /// A second instance of a service, which tests the staged release before anything on the node stops.
@@ -55,11 +56,11 @@ struct TrialInstance: Sendable {
     case .untried(let reason):
       return makeError("cannot start \(subject): \(reason)", remedy: nil, suggestions: context.suggestions)
     case .failed(let reason, let journal):
-      let sandbox = ServiceSandbox(service: service, compatibility: node.profile.compatibility)
+      let sandbox = ServiceSandbox(service: service, on: node.profile)
       let suspect = context.logJournal(journal, of: twin.service.unit, sandbox: sandbox, on: node)
       let remedy =
         suspect.map { "\($0.cause); \($0.remedy)" } ?? missingDependencyAdvice
-        ?? step.socketAdvice(for: [name])
+        ?? step.socketAdvice(for: [name]) ?? sandbox?.generalAdvice
       return makeError(
         "keeps its release, as \(subject) has failed: \(reason)", remedy: remedy,
         suggestions: context.suggestions)

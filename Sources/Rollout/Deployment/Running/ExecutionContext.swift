@@ -4,6 +4,7 @@ internal import FleetModel
 internal import Host
 internal import NodeConnections
 internal import RolloutPlanning
+internal import SandboxAdvice
 
 /// The connections, options and log that all operations of one run share.
 struct ExecutionContext: Sendable {
