@@ -17,12 +17,16 @@ public enum NodeUnitLint {
     }
   }
 
+  /// Returns the findings at the lines of the profiles, with help that names their keys.
+  ///
   /// - Parameter files: The node's units and drop-ins.
   public static func report(
     on files: [UnitFile], of node: Node, settings: LintSettings, stock: StockKnowledge
   ) -> Report {
     let literals = Set(node.services.flatMap(\.environment).filter(\.isLiteral).compactMap(\.value.span))
-    return findings(in: files, of: node, settings: settings, stock: stock).filter { finding in
+    let marked = MarkedUnits(files, of: node)
+    let report = marked.restate(findings(in: marked.files, of: node, settings: settings, stock: stock))
+    return report.filter { finding in
       // `{literal: …}` states that the program expands the value itself.
       !(finding.span.map(literals.contains) ?? false) || finding.code.description != "EN005"
     }

@@ -95,9 +95,7 @@ enum Capabilities {
         report.add(
           item.finding(
             outside, "CapabilityBoundingSet= removes \(word.uppercased())", at: index,
-            help: item.unit.isGenerated
-              ? "add `CapabilityBoundingSet: \(word.uppercased())` beside this line, or remove the capability"
-              : "add it there, or remove it here"))
+            help: "add it there, or remove it here"))
       }
     })
 

@@ -111,7 +111,7 @@ enum Sandboxes {
         report.add(
           item.finding(
             compiler,
-            "\(command.program.lastPathPart) generates code at run time, which this setting blocks",
+            "\(command.program.lastPathPart) generates code at run time, which MemoryDenyWriteExecute= blocks",
             at: index,
             help: "remove the line"))
         return
