@@ -65,6 +65,8 @@ public struct DeploymentOptions: Sendable {
   public var directoriesToSetAside: [String] = []
   /// Whether nodes take a release although they have run a later one.
   public var allowsDowngrade: Bool = false
+  /// Whether nodes start the release. A lab's sandbox drill only installs it, so that no failure rolls it back.
+  public var startsUnits: Bool = true
   /// The units that may fail under the new release.
   public var allowedFailures: Set<String> = []
   public var rebootPolicy: RebootPolicy = .never

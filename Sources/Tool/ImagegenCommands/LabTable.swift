@@ -56,12 +56,16 @@ extension ToolTable {
     "drill", summary: "check that the fleet survives updates, crashes, power cuts and bad releases",
     discussion: """
       Runs each drill, prints a line for it, and leaves the hosts with the release of the profiles. Exits with 1 if a \
-      drill fails.
+      drill fails. The drill `sandbox` runs only if you name it. In a copy of the lab, it finds the exceptions with which \
+      each failing service starts, and prints them as YAML.
       """,
-    operands: [OperandSpec("DRILL", .any, choices: Drill.allCases.map(\.rawValue), help: "default: all")],
+    operands: [
+      OperandSpec("DRILL", .any, choices: Drill.allCases.map(\.rawValue), help: "default: all but sandbox")
+    ],
     examples: [
-      .init("imagegen lab drill", "run all drills"),
+      .init("imagegen lab drill", "run the default drills"),
       .init("imagegen lab drill crash power", "run two of them"),
+      .init("imagegen lab drill sandbox", "find out why a service does not start in its sandbox"),
     ])
 
   private static let labExec: CommandSpec = CommandSpec(

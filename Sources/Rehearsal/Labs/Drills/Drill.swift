@@ -9,6 +9,11 @@ public enum Drill: String, CaseIterable, Sendable {
   case coldStart = "cold-start"
   case badRelease = "bad-release"
   case distance
+  /// Finds the exceptions that failing services need.
+  case sandbox
+
+  /// The drills that run unless some are named.
+  public static let defaults: [Drill] = allCases.filter { $0 != .sandbox }
 }
 
 /// What came of a drill.
@@ -26,13 +31,16 @@ public struct DrillResult: Sendable {
   public let detail: String
   /// `nil` for a drill that changes nothing, and for a fleet without a port for clients.
   var clients: ClientFigures?
+  /// What the sandbox drill has found for each service.
+  var services: [SandboxVerdict] = []
 
   /// For people.
   public var line: String {
     let padded = { (text: String, width: Int) -> String in
       text + String(repeating: " ", count: width - text.count)
     }
-    return padded(drill.rawValue, 14) + padded(verdict == .failed ? "FAILED" : verdict.rawValue, 9) + detail
+    return services.map(\.report).joined() + padded(drill.rawValue, 14)
+      + padded(verdict == .failed ? "FAILED" : verdict.rawValue, 9) + detail
       + (clients.map { "; " + $0.text } ?? "")
   }
 
@@ -40,7 +48,7 @@ public struct DrillResult: Sendable {
   public var value: JSONValue {
     .object([
       "drill": .string(drill.rawValue), "result": .string(verdict.rawValue), "detail": .string(detail),
-      "clients": clients?.value,
+      "clients": clients?.value, "services": drill == .sandbox ? .array(services.map(\.json)) : nil,
     ])
   }
 }

@@ -33,7 +33,7 @@ public struct DrillRun {
     _ drills: [Drill], tell: (String) -> Void, show: (DrillResult) throws(CommandFailure) -> Void
   ) async throws(CommandFailure) {
     try await restore(tell: tell)
-    for drill in Drill.allCases where drills.contains(drill) {
+    for drill in Drill.defaults where drills.contains(drill) {
       var result: DrillResult
       var clients: Clients?
       do throws(DrillEnd) {
@@ -77,6 +77,7 @@ public struct DrillRun {
       return "all ready after \(time)" + (await fleet.simulatedStart().map { "; simulated: \($0)" } ?? "")
     case .badRelease: return try await fleet.deployBadReleases()
     case .distance: return try await deployFromAfar()
+    case .sandbox: throw .skipped("it runs in a copy of the lab, and not among these drills")
     }
   }
 

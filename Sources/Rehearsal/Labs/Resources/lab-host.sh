@@ -76,6 +76,34 @@ add() {
   routes replace "$1" dev br0
 }
 
+# copy_host_to LAB NODE: the host pauses meanwhile, so that its files are those of one moment.
+copy_host_to() {
+  local freezer status=0
+  freezer=$(cgroup_of "$2")/cgroup.freeze
+  [[ ! -e $freezer ]] || echo 1 >"$freezer"
+  "$1/control" in_keeper add_copy "$2" "$lab" || status=$?
+  [[ ! -e $freezer ]] || echo 0 >"$freezer"
+  return $status
+}
+
+# add_copy NODE LAB: adds a host with the files that it has in another lab, whose mounts this keeper has inherited.
+add_copy() {
+  local original=$2/memory/hosts/$1 system
+  cd "$lab/memory" || return
+  umask 022
+  mkdir -p "hosts/$1"
+  [[ ! -d $original/containers ]] || cp -a "$original/containers" "hosts/$1"
+  if mountpoint -q "$original/root"; then
+    system=$(findmnt --noheadings --output FS-OPTIONS "$original/root" | grep -o 'systems/[^,]*')
+    [[ -e systems ]] || ln -s "$2/memory/systems" systems
+    cp -a "$original/upper" "hosts/$1"
+    overlay "$system" "hosts/$1"
+  else
+    cp -a "$original/root" "hosts/$1"
+  fi
+  routes replace "$1" dev br0
+}
+
 # remove NODE
 remove() {
   power_off "$1"

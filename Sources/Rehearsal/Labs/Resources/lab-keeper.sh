@@ -100,6 +100,59 @@ keep() {
   while [[ $lab/requests -ef /proc/self/fd/3 ]]; do sleep 5; done
 }
 
+# start_copy OWNER: starts a lab with a network of its own and a copy of each host, which is off. It lies in $lab/copy-OWNER, and
+# ends with the process OWNER.
+start_copy() {
+  local copy=$lab/copy-$1
+  mkdir -m 700 "$copy"
+  ask_keeper run_copy "$1"
+  until [[ -e $copy/ready ]]; do
+    [[ -d $copy ]] || { tail -n 1 "$lab/log" >&2 && return 1; }
+    sleep 0.02
+  done
+}
+
+# run_copy OWNER: as a child of the keeper, it also cleans up after an owner that was killed.
+run_copy() {
+  local copy=$lab/copy-$1 cgroup
+  cgroup=$(<"$lab/cgroup")/copy-$1
+  if "$self" fill_copy "$copy" "$cgroup"; then
+    # A process that has ended has no command line, even before its parent has noticed.
+    while [[ -e $copy/ready ]] && read -r -n 1 _ 2>/dev/null <"/proc/$1/cmdline"; do sleep 0.2; done
+  fi
+  { empty_cgroup "$cgroup" && remove_cgroup "$cgroup"; } || true
+  rm -rf "$copy"
+}
+
+# fill_copy DIRECTORY CGROUP
+fill_copy() {
+  local host
+  cd "$lab" || return
+  cp -a control ./*.sh fleet program names nsswitch.conf ssh hosts "$1"
+  [[ ! -d secrets ]] || cp -a secrets "$1"
+  rm -f "$1"/hosts/*/{power,process,cut}
+  echo "$2" >"$1/cgroup"
+  mkdir -p "$2/keeper"
+  sed 's/[^ ]\+/+&/g' "$2/cgroup.controllers" 2>/dev/null >"$2/cgroup.subtree_control" || true
+  (echo 0 >"$2/keeper/cgroup.procs" && exec unshare --net --mount "$1/control" keep) &
+  until "$1/control" keeper >/dev/null; do kill -0 $! && sleep 0.02 || return; done
+  for host in hosts/*/summary; do
+    host=${host%/summary}
+    copy_host_to "$1" "${host#hosts/}"
+  done
+  : >"$1/ready"
+}
+
+# stop_copy OWNER: returns when the copy is gone.
+stop_copy() {
+  local end=$((SECONDS + 60))
+  rm -f "$lab/copy-$1/ready"
+  while [[ -d $lab/copy-$1 ]]; do
+    ((SECONDS < end)) || { echo 'its processes do not end' >&2 && return 1; }
+    sleep 0.02
+  done
+}
+
 ask_keeper() { echo "$*" 1<>"$lab/requests"; }
 
 # empty_cgroup DIRECTORY: kills all that is in it.

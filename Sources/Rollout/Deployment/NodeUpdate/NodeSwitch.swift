@@ -16,7 +16,8 @@ struct NodeSwitch: NodeOperation {
 
   /// Starts the switch and follows it to its confirmation. If the release fails, the node is rolled back.
   func run() async throws(ConnectionFailure) -> Report {
-    guard step.needsSwitch else { return try await context.renewLease(on: node) }
+    let hasWork = context.options.startsUnits ? step.needsSwitch : step.action == .install
+    guard hasWork else { return try await context.renewLease(on: node) }
     await shell.prepareToReconnect(node.host, within: window)
     let clock = Stopwatch()
     let previousBootID = step.isTrialBoot ? try await shell.ask(node.host).bootID : nil
@@ -39,6 +40,9 @@ struct NodeSwitch: NodeOperation {
   /// Runs the phases of a switch that has started, from its activation to its confirmation.
   private func completeSwitch(previousBootID: String?) async throws(SwitchError) {
     let startupSeconds = try await awaitActivation(previousBootID: previousBootID)
+    guard context.options.startsUnits else {
+      return try await confirmRelease(until: Deadline(seconds: window))
+    }
     try await runSwitchTasks()
     let deadline = Deadline(seconds: window)
     if step.isFirstRelease {

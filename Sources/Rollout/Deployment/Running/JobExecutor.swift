@@ -30,7 +30,7 @@ struct JobExecutor {
   /// Runs the job's phases up to the first that fails. The summary is valid only if the report has no errors.
   mutating func run() async throws -> (report: Report, summary: String) {
     do {
-      for phase in PhaseSequence(for: plan.options.goal).job { try await run(phase) }
+      for phase in PhaseSequence(for: plan.options).job { try await run(phase) }
     } catch is PhaseFailure {
       // The collector has the errors.
     }

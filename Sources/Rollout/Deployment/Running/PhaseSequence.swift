@@ -17,8 +17,12 @@ struct PhaseSequence {
     .replaceHostKeys, .deleteRemovedSecrets,
   ]
 
-  init(for goal: DeploymentOptions.Goal) {
-    switch goal {
+  init(for options: DeploymentOptions) {
+    switch options.goal {
+    case .release where !options.startsUnits:
+      job = [.rollOut]
+      rollout = [.stageNodes, .updateWaves]
+      wave = [.announce, .startBackgroundStaging, .switchNodes]
     case .release:
       job = Self.rolloutWithKeyChanges
       rollout = [.stageNodes, .backUpSecrets, .updateWaves, .recheckHealth, .runFinalTasks]

@@ -31,7 +31,7 @@ struct RolloutExecutor {
   /// Runs the phases up to the first that fails, and returns their findings.
   mutating func run() async -> Report {
     do throws(PhaseFailure) {
-      for phase in PhaseSequence(for: rollout.plan.options.goal).rollout { try await run(phase) }
+      for phase in PhaseSequence(for: rollout.plan.options).rollout { try await run(phase) }
     } catch {
       // The collector has the errors.
     }

@@ -55,7 +55,7 @@ struct WaveExecutor {
 
   /// Runs the wave's phases up to the first that fails, then all cleanup phases, and returns their findings.
   mutating func run() async -> Report {
-    let sequence = PhaseSequence(for: plan.options.goal)
+    let sequence = PhaseSequence(for: plan.options)
     do throws(PhaseFailure) {
       for phase in sequence.wave { try await run(phase) }
     } catch {

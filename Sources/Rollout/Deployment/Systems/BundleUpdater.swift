@@ -106,6 +106,7 @@ struct BundleUpdater: NodeUpdater {
     // `waitUntilHealthy(_:)` follows, and measures how long services stay ready.
     arguments += ["--steady", "0"]
     if let timeout = request.context.options.confirmWithin { arguments += ["--timeout", "\(timeout)"] }
+    guard request.context.options.startsUnits else { return arguments + ["--no-start"] }
     // The units of a removed node start only once it has a release that joins its clusters.
     if step.answer?.isRemoved == true { arguments.append("--no-start") }
     arguments += request.firstStageUnits.flatMap { ["--only", $0] }

@@ -45,6 +45,8 @@ struct DeployCommand: RolloutCommand {
       ToolTable.signatures.hidden,
       .rebuild.hidden,
       OptionSpec("variation", .one("NAME"), help: "in a lab: the release of a drill", isHidden: true),
+      OptionSpec(
+        "no-start", help: "in a lab: install the release for a drill, and start nothing", isHidden: true),
     ]
 
   private static let modeSpecs: [OptionSpec] = [
@@ -69,6 +71,7 @@ struct DeployCommand: RolloutCommand {
   private var keptLinesToOverwrite: [String] = []
   /// The name of the release that a lab's drill deploys in place of the one in the profiles.
   private var variationName: String?
+  private var startsUnits: Bool = true
   private var repeatedOptions: [String] = []
 
   init(_ session: Session) throws {
@@ -88,6 +91,10 @@ struct DeployCommand: RolloutCommand {
     }
     keptLinesToOverwrite = arguments.values("overwrite-kept")
     variationName = arguments.value("variation")
+    startsUnits = !arguments.flag("no-start")
+    guard startsUnits || Session.lab != nil else {
+      throw CommandFailure.usage("only `imagegen lab drill` can use --no-start", help: "remove the option")
+    }
     repeatedOptions =
       arguments.words(of: "overwrite-kept", "signatures", "set-aside")
       + arguments.givenFlags("allow-downgrade", "restore", "start-empty", "resume", "secrets-only")
@@ -145,6 +152,7 @@ struct DeployCommand: RolloutCommand {
     settings.goal = payload == .secrets ? .secrets : .release
     settings.isResuming = payload == .lastBuild
     settings.allowsDowngrade = allowsDowngrade
+    settings.startsUnits = startsUnits
     settings.overwrittenLinePrefixes = keptLinesToOverwrite
     settings.selectDataChoice { option in option == missingDataPolicy?.rawValue }
     settings.directoriesToSetAside = directoriesToSetAside
@@ -162,7 +170,7 @@ struct DeployCommand: RolloutCommand {
   /// Returns whether to send a new release, the last build or only secrets, and rejects options that do not apply.
   private static func parsePayload(_ arguments: ParsedArguments) throws -> RolloutPayload {
     if arguments.flag("resume") {
-      let buildOptions = ["offline", "signatures", "rebuild", "variation"]
+      let buildOptions = ["offline", "signatures", "rebuild", "variation", "no-start"]
       let allowed = releaseSpecs.map(\.long).filter { !buildOptions.contains($0) }
       try validateOptions(in: arguments, forMode: "resume", allowing: allowed)
       return .lastBuild

@@ -166,12 +166,19 @@ enum LabCommand {
     let selection: FleetSelection = try FleetSelection(profiles: session.profiles, fleet: lab.requireUp())
     guard let (part, nodes) = try nodes(of: selection, session) else { return .findings }
     let named: [Drill] = session.arguments.operands.compactMap(Drill.init)
-    var run: DrillRun = try DrillRun(lab, fleet: part.context.fleet, nodes: nodes, profiles: session.profiles)
     var results: [DrillResult] = []
-    try await run.play(named.isEmpty ? Drill.allCases : named, tell: session.tell) {
-      result throws(CommandFailure) in
+    func show(_ result: DrillResult) throws(CommandFailure) {
       results.append(result)
       if session.format == .text { try Console.print(result.line + "\n") }
+    }
+    if named.contains(.sandbox) {
+      let drill = SandboxDrill(in: lab, fleet: part.context.fleet, nodes: nodes, profiles: session.profiles)
+      try show(try await drill.run(log: session.tell))
+    }
+    let faults = named.isEmpty ? Drill.defaults : named.filter { $0 != .sandbox }
+    if !faults.isEmpty {
+      var run = try DrillRun(lab, fleet: part.context.fleet, nodes: nodes, profiles: session.profiles)
+      try await run.play(faults, tell: session.tell, show: show)
     }
     try session.show(
       Report(), sources: selection.registry, members: [.init("drills", .array(results.map(\.value)))])

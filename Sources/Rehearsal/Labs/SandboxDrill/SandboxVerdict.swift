@@ -1,0 +1,92 @@
+internal import Diagnostics
+internal import Encodings
+internal import FleetAccess
+internal import FleetModel
+internal import SandboxAdvice
+
+/// What the sandbox drill has found out about one service.
+struct SandboxVerdict: Sendable {
+  enum Finding: Sendable {
+    /// The service starts as its profile describes it.
+    case healthy
+    /// The service starts with these relaxations, and not without any one of them.
+    case curable([Relaxation])
+    /// The service fails with every relaxation.
+    case incurable(journal: [String])
+    /// The same unit passes at one time and fails at another.
+    case unsteady(journal: [String])
+    /// The service was not tried, because it requires this one, which does not start.
+    case blocked(by: Name)
+  }
+
+  let service: Service
+  let finding: Finding
+  let startCount: Int
+
+  private static let journalLineLimit: Int = 15
+
+  var name: Name { service.name.value }
+  var isHealthy: Bool { if case .healthy = finding { true } else { false } }
+  var isCurable: Bool { if case .curable = finding { true } else { false } }
+
+  /// The paragraphs for the operator, which are empty for a healthy service.
+  var report: String {
+    guard !isHealthy else { return "" }
+    let details = yamlLines.isEmpty ? journal.map { "| " + terminalSafe($0) } : [""] + yamlLines
+    return ([summary] + details + (note.map { ["", $0] } ?? [])).joined(separator: "\n") + "\n\n"
+  }
+
+  var json: JSONValue {
+    .object([
+      "service": .string(name.description), "result": .string(resultName), "starts": .integer(startCount),
+      "yaml": isCurable ? .string(yamlLines.map { $0 + "\n" }.joined()) : nil,
+      "journal": .strings(ifAny: journal),
+    ])
+  }
+
+  private var resultName: String {
+    switch finding {
+    case .healthy: "healthy"
+    case .curable: "curable"
+    case .incurable: "incurable"
+    case .unsteady: "unsteady"
+    case .blocked: "blocked"
+    }
+  }
+
+  private var summary: String {
+    switch finding {
+    case .healthy: "\(name) starts in its sandbox."
+    case .curable: "\(name) starts with these keys, which replace the same keys in its profile:"
+    case .incurable: "No exception helps \(name): it also fails without its sandbox. Its journal ends with:"
+    case .unsteady: "\(name) passes only some of its starts, whatever its sandbox. Its journal ends with:"
+    case .blocked(let requirement):
+      "\(name) was not tried, because it requires \(requirement), which does not start."
+    }
+  }
+
+  private var yamlLines: [String] {
+    guard case .curable(let relaxations) = finding else { return [] }
+    return ProfileChange(applying: relaxations, to: service).yamlLines
+  }
+
+  private var journal: [String] {
+    switch finding {
+    case .incurable(let journal), .unsteady(let journal): journal.suffix(Self.journalLineLimit)
+    case .healthy, .curable, .blocked: []
+    }
+  }
+
+  /// A hint at a tighter solution, or at a restriction that the drill could not lift.
+  private var note: String? {
+    switch finding {
+    case .curable(let relaxations) where relaxations.contains(.capability("CAP_SETUID")):
+      "The program changes its own user. If you can turn that off, it needs fewer exceptions."
+    case .curable(let relaxations) where relaxations.contains(.capability("CAP_DAC_OVERRIDE")):
+      "The program uses files of other accounts. If you point it to its `state`, it needs fewer exceptions."
+    case .incurable where service.rawDirectives.contains { $0.section == "Service" }:
+      "The directives under `unit` stayed as they are in every start."
+    default: nil
+    }
+  }
+}
