@@ -60,7 +60,8 @@ extension ToolTable {
       each failing service starts, and prints them as YAML.
       """,
     operands: [
-      OperandSpec("DRILL", .any, choices: Drill.allCases.map(\.rawValue), help: "default: all but sandbox")
+      OperandSpec(
+        "DRILL", .any, choices: Drill.allCases.map(\.rawValue), help: "default: all of these but sandbox")
     ],
     examples: [
       .init("imagegen lab drill", "run the default drills"),
