@@ -6,7 +6,7 @@ public enum NodeCheck {
   /// Everything found, in no particular order.
   public static func report(on node: Node) -> Report {
     var report = requirements(of: node)
-    report.merge(ports(of: node))
+    report.merge(PortConflictCheck.report(on: node))
     report.merge(directories(of: node))
     guard node.ownConfiguration == nil else { return report }
     report.merge(DistributionCheck.report(on: node))
@@ -98,59 +98,5 @@ public enum NodeCheck {
       }
     }
     return report
-  }
-
-  private static func ports(of node: Node) -> Report {
-    struct Key: Hashable {
-      let transport: Port.TransportProtocol
-      let number: PortNumber
-    }
-    var report = Report()
-    var owners: [Key: [(service: Name, port: Port)]] = [:]
-    for service in node.services {
-      for port in service.ports {
-        let key = Key(transport: port.transport, number: port.number.value)
-        // Two services bound to two networks may share a number; a wildcard meets everybody.
-        let clash = owners[key]?.first {
-          $0.port.network == nil || port.network == nil || $0.port.network?.value == port.network?.value
-        }
-        if let clash {
-          let place = port.number.span ?? port.name.span
-          report.add(
-            Diagnostic(
-              FleetRules.portOwnedTwice,
-              """
-              \(port.transport.rawValue) port \(port.number.value) of \(service.name.value) is already used \
-              by \(clash.service) (\(clash.port.name.value))
-              """,
-              at: place, related: clash.port.number.span.map { [Label("first used", at: $0)] } ?? [],
-              help: "change one of the two ports", node: node.name.value.description))
-        }
-        if service.existingUnit == nil { report.merge(systemPort(port, node)) }
-        owners[key, default: []].append((service.name.value, port))
-      }
-    }
-    return report
-  }
-
-  /// Ports that every NixOS node listens on, unless a module of the user's moves them. Elsewhere sshd may have moved, but
-  /// if it has not, the firewall for this port locks operators out.
-  private static func systemPort(_ port: Port, _ node: Node) -> Report {
-    let number = port.number.value.description
-    let isOfSSH = (number == "22" || port.number.value == node.access.port?.value) && port.transport == .tcp
-    let isOfResolver = number == "53" && port.network == nil && !port.isLoopback
-    guard node.target.isNixOS ? isOfSSH || isOfResolver : isOfSSH && node.hasFirewall.value else {
-      return Report()
-    }
-    return Report(
-      Diagnostic(
-        FleetRules.portOwnedTwice,
-        "\(port.transport.rawValue) port \(number) is already used by \(isOfSSH ? "sshd" : "systemd-resolved at 127.0.0.53")",
-        at: port.number.span ?? port.name.span,
-        help: isOfSSH
-          ? "use another port"
-          : "set the port's `network`, and let the program listen only on that address, which `{listen: PORT}` gives",
-        severity: !node.ownModules.isEmpty ? .note : isOfSSH && node.target.isNixOS ? .error : .warning,
-        node: node.name.value.description))
   }
 }
