@@ -308,6 +308,11 @@ public struct FailureModel: Sendable {
 
   private func runs(_ position: Int) -> Bool { jobs.unit(position)?.value(.type) != "oneshot" }
 
+  /// Returns whether a unit is inactive again after its start, so that nothing is left to stop.
+  private func hasFinished(_ position: Int) -> Bool {
+    !runs(position) && jobs.unit(position)?.flag(.remainAfterExit, false) == false
+  }
+
   /// What stops when a unit ends by itself.
   private static func endsWith(_ kind: DependencyKind, isDependant: Bool) -> Bool {
     isDependant ? kind == .bindsTo || kind == .stopPropagatedFrom : kind == .propagatesStopTo
@@ -335,7 +340,7 @@ public struct FailureModel: Sendable {
   private func stoppedAtEnd(of unit: Int) -> Spread {
     let down = Spread(unit)
     var stopped = Spread(unit)
-    for link in ends(with: unit) {
+    for link in ends(with: unit) where !hasFinished(link.position) {
       stopped.add(link.position, link.kind, because: unit)
       stopped.take(self.stopped(by: link.position, down: down))
     }
