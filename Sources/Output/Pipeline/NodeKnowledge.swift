@@ -45,6 +45,8 @@ public enum NodeKnowledge {
     }
     files.isComplete = true
     var accounts = KnownAccounts()
+    // The preset for virtual machines uses this group, which every system with udev has.
+    accounts.groups.insert("kvm")
     for account in node.accounts {
       let name = account.name.value.description
       accounts.users.insert(name)
