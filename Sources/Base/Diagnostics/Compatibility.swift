@@ -64,6 +64,7 @@ extension Compatibility {
     case majorityBeforeBackup
     case homeInState
     case executableState
+    case stateOnLateMounts
   }
 
   /// A row of the table that `imagegen explain fleet.imagegen` prints.
@@ -284,6 +285,12 @@ extension Compatibility.Change {
         situation: "A file in the `state` of a service without `user`, on systemd 257 or later",
         before: "cannot be executed",
         after: "can be executed, except in `network-daemon`")
+    case .stateOnLateMounts:
+      .init(
+        since: "0.6.0",
+        situation: "The mount of a service's `state` returns, and the service has no `writes`",
+        before: "the service stays stopped",
+        after: "the service starts")
     }
   }
 }

@@ -35,6 +35,8 @@ public struct UnitFragment: Sendable {
   public let source: UnitSource?
   /// Where to point for what has no line of its own.
   public let span: Span?
+  /// The comments at the top of a generated unit, which has no `source`.
+  public private(set) var generatedComments: [String] = []
 
   /// Reads the settings of a file.
   public init(path: String, source: UnitSource, catalogue: DirectiveCatalogue = .standard) {
@@ -72,6 +74,7 @@ public struct UnitFragment: Sendable {
     }
     self.settings = settings
     span = first
+    generatedComments = unit.comments
   }
 
   /// The place of a setting's name.

@@ -19,6 +19,17 @@ public enum BringUpRules {
     example: "wants: [store]  # in web, while store becomes ready only with a majority of web",
     instead: "after: [web]  # in store")
 
+  static let endlessHealthWait: Rule = .init(
+    "FL122", "endless-health-wait",
+    finds:
+      "A service that waits for another one to be healthy, although that needs the waiting service to run.",
+    why: """
+      When all nodes start together, the check can never pass. With `requires` the service never starts. With \
+      `wants` or `after` it starts only after the timeout, which is a warning.
+      """,
+    example: "requires: [store.healthy]  # in web, while the check of store has `quorum: web`",
+    instead: "requires: [store]")
+
   /// All of them, in order of code.
-  public static let all = [never, late]
+  public static let all = [never, late, endlessHealthWait]
 }

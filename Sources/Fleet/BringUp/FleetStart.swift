@@ -116,6 +116,9 @@ struct FleetStart {
   /// The first thing that a moment waits for in vain.
   func obstacle(to event: Event) -> Wait? { waits(of: event).first { time(of: $0) == nil } }
 
+  /// Returns everything that a moment waits for in vain.
+  func obstacles(to event: Event) -> [Wait] { waits(of: event).filter { time(of: $0) == nil } }
+
   private func waits(of event: Event) -> [Wait] {
     let node = nodes[event.node]
     let service = node.services[event.service]
@@ -127,7 +130,12 @@ struct FleetStart {
       var waits = [Wait.machine(event.node)]
       for need in service.needs where need.isRequired || countsOrder {
         guard let place = node.services.firstIndex(where: { $0.name == need.service }) else { continue }
-        let moment = need.point == .joined ? .joined : node.services[place].started
+        let moment: Moment =
+          switch need.point {
+          case .started, .ready: node.services[place].started
+          case .healthy: .ready
+          case .joined: .joined
+          }
         waits.append(.event(Event(node: event.node, service: place, moment: moment), pause: 0))
       }
       if service.join?.moment == .beforeStart, !node.isMember { waits.append(own(.joined)) }

@@ -10,6 +10,8 @@ public struct StartingNode: Sendable {
       let point: Dependency.Point
       /// Otherwise it is only an order: who never comes is waited for until a time-out.
       let isRequired: Bool
+      /// Where the profile states the dependency.
+      let span: Span?
     }
 
     /// How it becomes a member of its group.
@@ -48,7 +50,9 @@ extension StartingNode {
       Service(
         name: service.name.value, span: service.name.span,
         needs: service.dependencies.map {
-          Service.Need(service: $0.service.value, point: $0.point, isRequired: $0.strength == .requires)
+          Service.Need(
+            service: $0.service.value, point: $0.point, isRequired: $0.strength == .requires,
+            span: $0.service.span)
         },
         estimate: service.start.estimate.value.milliseconds, started: Self.started(service.start),
         quorum: service.health.ready?.quorum,

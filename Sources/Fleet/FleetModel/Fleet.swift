@@ -414,6 +414,10 @@ public struct ServiceFacts: Sendable {
   public var posture: [PostureFact]
   /// Whether the system brings its unit, and so decides how a node becomes a member.
   public var hasExistingUnit = false
+  /// The services whose health it waits for on any node.
+  public var awaitedServices: Set<Name> = []
+  /// The services that it depends on, or whose quorum its readiness check needs, on any node.
+  public var prerequisites: Set<Name> = []
 
   /// Makes facts.
   public init(name: Sourced<Name>, dependencies: [Sourced<Name>], posture: [PostureFact]) {

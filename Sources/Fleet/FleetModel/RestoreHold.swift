@@ -57,10 +57,10 @@ extension Service {
   /// Whether it is NixOS's sshd, which a rollout needs and therefore never holds back.
   public var isSSHServer: Bool { unit == "sshd.service" }
 
-  /// The unit files that start the service or act on it: its own, its sockets, and its first-boot steps.
+  /// The unit files that start the service or act on it: its own, its sockets, its first-boot steps, and its waits.
   public var startingUnitFiles: [String] {
     let steps = [join == nil ? nil : joinUnit, setup == nil ? nil : setupUnit].compactMap(\.self)
-    return (isFilesOnly ? [] : [unitFileName]) + socketUnits + steps
+    return (isFilesOnly ? [] : [unitFileName]) + socketUnits + steps + healthWaitUnitFiles
   }
 
   /// The timers of its scheduled tasks.

@@ -386,6 +386,8 @@ public struct Dependency: Sendable {
     case ready
     /// Its join step is done.
     case joined
+    /// Its readiness check passes.
+    case healthy
   }
 
   /// How strong.

@@ -14,6 +14,7 @@ public enum FleetRules {
     noRoute, networkOnTwoLinks, twoGateways, reservedLinkName, noAddress, bridgeMember, impossibleMethod,
     unmatchedLink, singleReplica,
     OpenPortCheck.containerRule, ContainerCheck.storedSecret, OpenPortCheck.rule,
+    HealthWaitCheck.missingCheckRule, HealthWaitCheck.noEffectRule,
   ].sorted { $0.code < $1.code }
 
   static let duplicateNode = Rule(
@@ -178,7 +179,7 @@ public enum FleetRules {
       With type simple, exec or oneshot, `ready` means no more than `started`, so the \
       first requests fail at some boots.
       """,
-    example: "requires: [iam.ready]  # where iam has type simple", instead: "start: {type: notify}  # in iam",
+    example: "requires: [iam.ready]  # where iam has type simple", instead: "requires: [iam.healthy]",
     ignoreWhen: "The service retries by itself.")
   static let unknownLink = Rule(
     "FL053", "unknown-link",

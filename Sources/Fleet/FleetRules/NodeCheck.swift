@@ -6,6 +6,7 @@ public enum NodeCheck {
   /// Everything found, in no particular order.
   public static func report(on node: Node) -> Report {
     var report = requirements(of: node)
+    report.merge(HealthWaitCheck.report(on: node))
     report.merge(PortConflictCheck.report(on: node))
     report.merge(directories(of: node))
     guard node.ownConfiguration == nil else { return report }
@@ -25,8 +26,7 @@ public enum NodeCheck {
     let places = Dictionary(
       services.indices.map { (services[$0].name.value, $0) }, uniquingKeysWith: { first, _ in first })
     for place in services.indices {
-      for dependency in services[place].dependencies
-      where dependency.strength != .after && !dependency.isRemote {
+      for dependency in services[place].dependencies where !dependency.isRemote {
         let name = dependency.service.value
         let other = places[name]
         let joins = other.map { services[$0].join != nil } ?? false
@@ -34,7 +34,7 @@ public enum NodeCheck {
         if let other, dependency.point == .ready {
           report.merge(readiness(of: services[other], dependency, node))
         }
-        guard other == nil || lacksStep else { continue }
+        guard dependency.strength != .after, other == nil || lacksStep else { continue }
         let reason =
           other == nil
           ? "\(name), which this node does not run"
@@ -64,12 +64,17 @@ public enum NodeCheck {
     guard other.isGenerated, ![StartPolicy.Kind.notify, .forking].contains(kind.value) else {
       return Report()
     }
+    let name = other.name.value
+    let wait =
+      other.health.ready == nil
+      ? "add `health.ready` to \(name) and use \(name).healthy"
+      : "use \(name).healthy to wait for its readiness check"
     return Report(
       Diagnostic(
         FleetRules.neverReady,
         "\(other.name.value) has type \(kind.value.rawValue), which cannot report readiness",
         at: dependency.service.span, related: kind.span.map { [Label("its type", at: $0)] } ?? [],
-        help: "use \(other.name.value) instead, or set its type to notify",
+        help: "\(wait), or set its type to notify if the program supports that",
         node: node.name.value.description))
   }
 

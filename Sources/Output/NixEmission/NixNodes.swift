@@ -76,7 +76,8 @@ public struct NixNodes: Sendable {
   var systems: [String] { Set(architectures.values.map(\.nixSystem)).sorted() }
 
   private static func hasSteps(_ node: Node) -> Bool {
-    node.firstBoot.isEnabled.value
+    if node.hasHealthWaits { return true }
+    return node.firstBoot.isEnabled.value
       && (node.firstBoot.clusterHealth.value || node.services.contains { $0.join != nil || $0.setup != nil })
   }
 

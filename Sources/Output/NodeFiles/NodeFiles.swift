@@ -1,5 +1,5 @@
-import Bundles
 public import Artifacts
+import Bundles
 public import Diagnostics
 public import FleetModel
 import NodeUnits
@@ -119,7 +119,7 @@ private struct Collector {
 
   mutating func addConfiguration() {
     for service in node.services { addFiles(of: service) }
-    if node.firstBoot.isEnabled.value {
+    if node.hasFirstBootPlan {
       var steps = FirstBootText(node: node)
       let bytes = steps.bytes()
       report.merge(steps.report)

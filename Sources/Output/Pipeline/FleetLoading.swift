@@ -1,3 +1,4 @@
+internal import BringUp
 public import Diagnostics
 public import FleetModel
 internal import FleetRules
@@ -15,7 +16,19 @@ public enum FleetLoading {
     if found.diagnostics.contains(where: { $0.code == FleetRules.serviceCycle.code }) {
       checked.value?.incomplete.formUnion(context.fleet.roster.map(\.name.value))
     }
+    if !checked.report.hasErrors { checked.report.merge(findEndlessWaits(in: context)) }
     return checked
+  }
+
+  /// Reports the waits for a service's health that cannot end. A voter's own errors are reported with that node.
+  private static func findEndlessWaits(in context: FleetContext) -> Report {
+    guard let check = EndlessWaitCheck(context.fleet) else { return Report() }
+    var nodes: [StartingNode] = []
+    for name in check.voters {
+      guard let resolved = NodeResolution.resolve(name, in: context).value else { return Report() }
+      nodes.append(StartingNode(resolved.node, in: context.fleet))
+    }
+    return check.report(on: nodes)
   }
 
   /// A node in full, checked on its own.

@@ -89,7 +89,8 @@ public final class FleetJournal: Sendable {
     var uncertainServices: Set<Name> = node.doubts.services.filter(isRequested)
     if node.doubts.membership.hasErrors, let serviceName { uncertainServices.insert(serviceName) }
     guard serviceOrUnit == nil || !services.isEmpty || !uncertainServices.isEmpty else { return nil }
-    return services.flatMap { $0.units + [$0.profile.joinUnit, $0.profile.setupUnit] }
+    let waits = services.flatMap(\.profile.healthWaitUnitFiles).map { $0.replacing("@.", with: "@*.") }
+    return services.flatMap { $0.units + [$0.profile.joinUnit, $0.profile.setupUnit] } + waits
       + uncertainServices.sorted().flatMap { ["\($0).service", "\($0)@*.service"] }
   }
 

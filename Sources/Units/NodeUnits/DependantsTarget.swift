@@ -5,6 +5,7 @@ import SystemdUnits
 /// The target through which a unit asks, at each of its starts, for the units that require it: docs/decisions.md.
 struct DependantsTarget {
   static let suffix: String = "-dependants.target"
+  static let templateSuffix: String = "-dependants@.target"
 
   let name: String
   private let owner: String
@@ -22,6 +23,13 @@ struct DependantsTarget {
     self.init(service.joinDependantsTarget, of: [service.joinUnit], plan)
   }
 
+  /// Creates the target of a wait, which is a template if the wait is one.
+  init(ofWait wait: ServiceHealthWait, requesting dependant: NodePlan.Edge) {
+    name = wait.dependantsTarget
+    owner = wait.unitFileName
+    dependants = [dependant]
+  }
+
   /// The instances of a template have the same dependants.
   private init?(_ name: String, of units: [String], _ plan: NodePlan) {
     guard let first = units.first, let dependants = plan.dependants[first] else { return nil }
@@ -34,10 +42,11 @@ struct DependantsTarget {
 
   /// Without the order, systemd would also ask for the target when the restart delay begins, which ends that delay.
   func request(in lines: inout UnitLines) {
-    for key in ["Wants", "After"] { lines.add(key, name, dependants[0].origin) }
+    let unit = name.replacing("@.", with: "@%i.")
+    for key in ["Wants", "After"] { lines.add(key, unit, dependants[0].origin) }
   }
 
-  private var file: UnitFile {
+  var file: UnitFile {
     var lines: UnitLines = UnitLines()
     let origin: Origin = dependants[0].origin
     lines.addText("Description", "Units that require \(owner)", origin)
@@ -55,6 +64,13 @@ struct DependantsTarget {
       comments: [NodeUnits.comment, "It is always skipped, so that every start asks for these units again."],
       sections: [UnitFile.Section("Unit", lines.directives), UnitFile.Section("Install", install.directives)]
         .filter { !$0.directives.isEmpty })
+  }
+}
+
+extension ServiceHealthWait {
+  /// The file of the target through which the wait asks for the waiting service again.
+  public var dependantsTarget: String {
+    unitStem + (isTemplate ? DependantsTarget.templateSuffix : DependantsTarget.suffix)
   }
 }
 

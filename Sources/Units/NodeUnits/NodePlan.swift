@@ -90,6 +90,9 @@ struct NodePlan {
         add(service.startedUnits, to: unit, dependency.service.origin)
       }
     }
+    for wait in HealthWaitUnit.all(of: service, in: self) where wait.isRequired {
+      for unit in wait.awaited.startedUnits { add(wait.startedUnits, to: unit, wait.origin) }
+    }
     guard service.join != nil || service.setup != nil else { return }
     let earlier = earlierJoins(of: service).filter(\.isRequired)
     if let step = join(of: service) {

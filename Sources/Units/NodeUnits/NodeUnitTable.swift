@@ -11,12 +11,13 @@ extension NodeUnits {
     UnitTable(UnitRows(node, units ?? Self.units(for: node).value ?? []).rows)
   }
 
-  /// The unit files of the first-boot steps.
+  /// The unit files of the first-boot steps, and of the waits for a service's health, which run the same program.
   public static func steps(on node: Node) -> [String] {
     var files: [String] = node.firstBoot.isEnabled.value ? [BundleManifest.Unit.clusterHealth] : []
     for service in node.services {
       if service.join != nil { files.append(service.joinUnit) }
       if service.setup != nil { files.append(service.setupUnit) }
+      files += node.healthWaits(of: service).map(\.unitFileName)
     }
     return files
   }
@@ -37,12 +38,17 @@ private struct UnitRows {
   private var roles: [String: BundleManifest.Unit.Role] = [:]
   /// By unit file, those that say `Before=` of it.
   private var predecessors: [String: [String]] = [:]
+  /// For the unit file of each wait for a service's health, the place of the waiting service.
+  private var waitingServices: [String: Int] = [:]
 
   init(_ node: Node, _ units: [UnitFile]) {
     let places = node.services.indices.filter { !node.services[$0].isFilesOnly }
     services = Dictionary(places.map { (node.services[$0].unitFileName, $0) }) { first, _ in first }
-    // A target of dependants never runs.
-    let targets: Set<String> = Set(node.services.flatMap { [$0.dependantsTarget, $0.joinDependantsTarget] })
+    // A target of dependants never runs, and the other two only follow their services.
+    let targets: Set<String> = Set(
+      node.services.flatMap {
+        [$0.dependantsTarget, $0.joinDependantsTarget] + $0.declaredHealthWaits.map(\.dependantsTarget)
+      } + [ClusterHealthTarget.name, MountWatchUnit.fileName])
     // A drop-in stands for its unit: the rest is the package's. A NixOS module's unit has none, and still reads its secrets.
     let dropIns: [UnitFile] = NodeUnits.dropIns(for: node).value ?? []
     let existing: [UnitFile] = node.services.filter { $0.existingUnit != nil }.map { service in
@@ -59,7 +65,11 @@ private struct UnitRows {
         ) = (.timer, .job)
       }
     }
-    for unit in units { files[unit.name] = unit.name }
+    for (place, service) in node.services.enumerated() {
+      for file in service.healthWaitUnitFiles { waitingServices[file] = place }
+    }
+    // A changed wait applies to the next start, and restarts nothing.
+    for unit in units where waitingServices[unit.name] == nil { files[unit.name] = unit.name }
     for service in node.generatedServices {
       for name in service.startedUnits { files[name] = service.unitFileName }
     }
@@ -72,11 +82,13 @@ private struct UnitRows {
     units.map { unit in
       let service = services[unit.name].map { node.services[$0] }
       // NixOS starts instances by their escaped names, and the installer by those of the profile.
-      let instances = service?.instances.map {
+      let waitingService = waitingServices[unit.name].map { node.services[$0] }
+      let instances = (service ?? waitingService)?.instances.map {
         node.target.isNixOS ? UnitEscaping.escape($0.value) : $0.value
       }
+      let isEnabled = roles[unit.name] != .job && waitingService == nil
       var row = BundleManifest.Unit(
-        name: unit.name, isEnabled: roles[unit.name] != .job, instances: instances ?? [], live: nil,
+        name: unit.name, isEnabled: isEnabled, instances: instances ?? [], live: nil,
         ready: nil)
       row.isExisting = service?.existingUnit != nil
       row.conduct = conduct(of: unit, service)

@@ -22,13 +22,18 @@ public enum NodeUnits {
     var report = Report()
     var units = node.generatedServices.map { ServiceUnit(plan, $0).make(&report) }
     units += node.services.flatMap { $0.socketFiles + DependantsTarget.all(of: $0, plan) }
+    units += node.services.flatMap { HealthWaitUnit.all(of: $0, in: plan).flatMap(\.files) }
+    if let watch = MountWatchUnit(node) { units.append(watch.file) }
     if plan.hasFirstBoot {
       let steps = FirstBootUnits(plan)
       for service in node.services {
         if let step = service.join { units.append(steps.join(service, step)) }
         if let step = service.setup { units.append(steps.setup(service, step)) }
       }
-      if node.firstBoot.clusterHealth.value { units.append(steps.clusterHealth()) }
+      if node.firstBoot.clusterHealth.value {
+        units.append(steps.clusterHealth())
+        if node.target.isNixOS { units.append(ClusterHealthTarget.file) }
+      }
     }
     if let firewall = NodeFirewall(node) { units.append(firewall.unit) }
     if let password = ConsolePasswordUnit(node) { units.append(password.unit) }

@@ -49,6 +49,11 @@ struct ScheduledUnits {
     for earlier in ["network-online.target"] + service.startedUnits + requiredUnits {
       unit.add("After", earlier, origin)
     }
+    if service.isFilesOnly {
+      for wait in HealthWaitUnit.all(of: service, in: NodePlan(node, paths: .native)) {
+        wait.request(in: &unit)
+      }
+    }
     unit.addMounts(of: service, on: node)
     lines.add("Type", "oneshot", origin)
     let launcher: ContainerLauncher? = ContainerLauncher(service)

@@ -119,7 +119,7 @@ struct ServiceUnit {
   }
 
   private func addDependencies(_ lines: inout UnitLines) {
-    for dependency in service.dependencies {
+    for dependency in service.dependencies where !isImplied(dependency) {
       let origin = dependency.service.origin
       for unit in plan.units(of: dependency) {
         switch dependency.strength {
@@ -131,11 +131,23 @@ struct ServiceUnit {
         if let later = plan.node.completion(of: unit) { lines.add("After", later, origin) }
       }
     }
+    for wait in HealthWaitUnit.all(of: service, in: plan) { wait.request(in: &lines) }
+    if MountWatchUnit.watches(service, on: plan.node) { MountWatchUnit.request(for: service, in: &lines) }
     if let step = plan.join(of: service), plan.joinsBeforeStart(step) {
       lines.add("Requires", service.joinUnit, step.path.origin)
       lines.add("After", service.joinUnit, step.path.origin)
     }
     DependantsTarget(of: service, plan)?.request(in: &lines)
+  }
+
+  /// Returns whether a dependency on a service's health needs no lines beside its wait, because another has the same.
+  private func isImplied(_ dependency: Dependency) -> Bool {
+    dependency.point == .healthy
+      && service.dependencies.contains { other in
+        other.point != .healthy && other.service.value == dependency.service.value
+          && (other.strength == dependency.strength || other.strength == .requires
+            || dependency.strength == .after)
+      }
   }
 
   // MARK: [Service]

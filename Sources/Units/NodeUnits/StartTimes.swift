@@ -25,7 +25,7 @@ public enum StartTimes {
       found += service.startedUnits.map { ($0, estimate) }
       // A step begins by waiting for the service's health, which nothing else has waited for where
       // the unit counts as started at once.
-      let wait = service.start.kind.value == .simple || service.start.kind.value == .exec ? estimate : 0
+      let wait = timeUntilLive(of: service)
       if let step = plan.join(of: service) {
         let own = isJoining ? join : 0
         found.append((service.joinUnit, plan.joinsBeforeStart(step) ? own : wait + own))
@@ -33,10 +33,20 @@ public enum StartTimes {
       if plan.setup(of: service) != nil {
         found.append((service.setupUnit, wait + (isJoining ? 0 : setup)))
       }
+      for unit in HealthWaitUnit.all(of: service, in: plan) {
+        let awaited = unit.awaited
+        let isAdmittedFirst = isJoining && plan.join(of: awaited)?.moment.value == .afterLive
+        found += unit.startedUnits.map { ($0, timeUntilLive(of: awaited) + (isAdmittedFirst ? join : 0)) }
+      }
     }
     if plan.hasFirstBoot, node.firstBoot.clusterHealth.value {
       found.append((BundleManifest.Unit.clusterHealth, 0))
     }
     return found.sorted { $0.unit < $1.unit }
+  }
+
+  /// Returns the milliseconds that a service still needs once systemd counts it as started.
+  private static func timeUntilLive(of service: Service) -> Int {
+    [.simple, .exec].contains(service.start.kind.value) ? service.start.estimate.value.milliseconds : 0
   }
 }

@@ -15,8 +15,17 @@ extension NodeUnits {
     if node.services.contains(where: { $0.replacedUnits.contains { $0.value == name } }) {
       return ChangeMeaning(.restart, "stops and masks \(name)")
     }
-    if name.hasSuffix(DependantsTarget.suffix) {
+    if name.hasSuffix(DependantsTarget.suffix) || name.hasSuffix(DependantsTarget.templateSuffix) {
       return ChangeMeaning(.content, "changes which services start along with one that they require")
+    }
+    if name == MountWatchUnit.fileName {
+      return ChangeMeaning(.content, "changes how services start when their mounts are back")
+    }
+    if name == ClusterHealthTarget.name {
+      return ChangeMeaning(.content, "changes whether a boot checks the cluster's health")
+    }
+    if let service = node.services.first(where: { $0.healthWaitUnitFiles.contains(name) }) {
+      return ChangeMeaning(.content, "changes what the next start of \(service.name.value) waits for")
     }
     for service in node.services {
       for task in service.tasks

@@ -24,14 +24,17 @@ struct Suppressions {
   /// Takes away what comments and settings say to ignore, and adds notes on comments in vain.
   static func apply(to findings: [Diagnostic], _ context: LintContext) -> [Diagnostic] {
     var bySource: [SourceID: Suppressions] = [:]
+    var byUnit = context.settings.ignoredByUnit
     for unit in context.set.units {
       for fragment in unit.fragments where context.isAsked(fragment) {
+        for code in fragment.generatedComments.compactMap(ignoredCode(inGenerated:)) {
+          byUnit[unit.name.description, default: []].insert(code)
+        }
         guard let source = fragment.source else { continue }
         let found = Suppressions(source, unit: unit.name.description)
         if !found.items.isEmpty || !found.malformed.isEmpty { bySource[source.source] = found }
       }
     }
-    let byUnit = context.settings.ignoredByUnit
     if bySource.isEmpty, byUnit.isEmpty { return findings }
     var kept = Report()
     for finding in findings {
@@ -45,6 +48,13 @@ struct Suppressions {
     }
     for source in bySource.keys.sorted() { bySource[source]?.addNotes(context, to: &kept) }
     return kept.diagnostics
+  }
+
+  /// Returns the rule that a comment of a generated unit suppresses, as it does once the unit is written to a file.
+  private static func ignoredCode(inGenerated comment: String) -> Code? {
+    let prefix = "imagegen: ignore-file["
+    guard comment.hasPrefix(prefix) else { return nil }
+    return Code(parsing: String(comment.dropFirst(prefix.count).prefix { $0 != "]" }))
   }
 
   static func areIn(_ source: UnitSource) -> Bool {

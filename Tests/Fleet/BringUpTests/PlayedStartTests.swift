@@ -58,9 +58,9 @@ import Testing
             "begun",
             when: (!comesFirst || has(node.name, service.name, "joined", by: tick))
               && service.needs.filter(\.isRequired).allSatisfy {
-                $0.point == .joined
+                $0.point != .started
                   ? !node.services.map(\.name).contains($0.service)
-                    || has(node.name, $0.service, "joined", by: tick)
+                    || has(node.name, $0.service, $0.point == .joined ? "joined" : "ready", by: tick)
                   : hasStarted(node, $0.service, by: tick)
               })
           note("live", when: has(node.name, service.name, "begun", by: tick - service.estimate))
@@ -108,7 +108,7 @@ import Testing
       StartingNode.Service(
         name,
         needs: services.prefix(place).filter { _ in Bool.random(using: &random) }
-          .map { Bool.random(using: &random) ? $0 : $0 + ".joined" },
+          .map { $0 + ["", ".joined", ".healthy"][random.below(3)] },
         estimate: Int.random(in: 0...5, using: &random),
         started: [.begun, .live, .ready][random.below(3)],
         quorum: ["p", "q", nil][random.below(3)],

@@ -50,8 +50,9 @@ extension StartingNode.Service {
         let isOrder = word.hasSuffix("?")
         let parts = word.split(separator: "?")[0].split(separator: ".")
         return Need(
-          service: Name(unchecked: String(parts[0])), point: parts.count > 1 ? .joined : .started,
-          isRequired: !isOrder)
+          service: Name(unchecked: String(parts[0])),
+          point: parts.dropFirst().first.flatMap { Dependency.Point(rawValue: String($0)) } ?? .started,
+          isRequired: !isOrder, span: nil)
       }, estimate: estimate, started: started, quorum: quorum.map { Name(unchecked: $0) },
       join: joins.map { Join(moment: $0, group: Name(unchecked: group ?? quorum ?? name)) })
   }

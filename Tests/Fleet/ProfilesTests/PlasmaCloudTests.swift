@@ -91,7 +91,8 @@ import Testing
     #expect(
       edges == [
         "fiberlb wants chainfire.service", "fiberlb after iam.service",
-        "flaredb requires chainfire-cluster-join.service", "flashdns wants chainfire.service",
+        "flaredb requires chainfire-cluster-join.service", "flaredb requires chainfire.service",
+        "flashdns wants chainfire.service",
         "iam requires flaredb-cluster-join.service", "k8shost wants chainfire.service",
         "k8shost wants prismnet.service", "k8shost after plasmavmc.service",
         "lightningstor wants chainfire.service",

@@ -1,8 +1,8 @@
 import Artifacts
 import Diagnostics
+import Encodings
 import FleetModel
 import Host
-import Encodings
 import NodeFiles
 import Requirements
 import SecretStore
@@ -78,7 +78,9 @@ import Testing
         "files/etc/sysctl.d/60-imagegen.conf 0644 configuration bytes",
         "files/etc/sysusers.d/imagegen.conf 0644 configuration bytes",
         "files/etc/tmpfiles.d/imagegen.conf 0644 configuration bytes",
-        "files/opt/unibus/cluster.env 0640 environment bytes", "units/membershipd.service 0644 unit bytes",
+        "files/opt/unibus/cluster.env 0640 environment bytes",
+        "units/imagegen-mounts@.service 0644 unit bytes",
+        "units/membershipd.service 0644 unit bytes",
       ])
   }
 

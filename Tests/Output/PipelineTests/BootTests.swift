@@ -28,7 +28,7 @@ import UnitGraphs
         timeline.criticalChain == [
           "network-online.target", "chainfire.service", "chainfire-cluster-join.service", "flaredb.service",
           "flaredb-cluster-join.service", "iam.service", "iam-initial-setup.service",
-          "cluster-health-check.service", "multi-user.target",
+          "cluster-health-check.service", "cluster-health-check.target", "multi-user.target",
         ])
     }
   }
@@ -43,9 +43,9 @@ import UnitGraphs
       #expect(timeline.entry(of: "iam-initial-setup.service")?.ready == setup)
       #expect(timeline.total == total)
       #expect(
-        timeline.criticalChain.suffix(5) == [
+        timeline.criticalChain.suffix(6) == [
           "iam.service", "plasmavmc.service", "k8shost.service", "cluster-health-check.service",
-          "multi-user.target",
+          "cluster-health-check.target", "multi-user.target",
         ])
     }
   }
@@ -106,8 +106,10 @@ import UnitGraphs
   @Test func unibusHasNobodyElse() throws {
     for node in try ProjectFleet("unibus").nodes {
       let matrix = FailureModel(try boot(node).jobs).matrix()
-      #expect(matrix.map(\.unit) == ["membershipd-cluster.service"])
-      #expect(matrix.filter(\.isAlone).count == 1)
+      #expect(
+        matrix.map(\.unit) == ["imagegen-mounts@membershipd-cluster.service", "membershipd-cluster.service"])
+      #expect(matrix.flatMap(\.neverStart).isEmpty)
+      #expect(matrix.flatMap(\.restart).map(\.unit) == ["imagegen-mounts@membershipd-cluster.service"])
     }
   }
 

@@ -48,7 +48,8 @@ import Testing
     #expect(fleet.findings.filter { $0.severity == .error || $0.unit != nil }.map(\.message) == [])
     #expect(
       fleet.outputs.keys.filter { $0.hasPrefix("units/") }.sorted() == [
-        "units/app.service", "units/cluster-health-check.service", "units/store-dependants.target",
+        "units/app.service", "units/cluster-health-check.service", "units/cluster-health-check.target",
+        "units/store-dependants.target",
       ])
     #expect(fleet.outputs["units/app.service"]?.contains("Requires=\(unit)\n") == true)
     #expect(fleet.outputs.values.contains { $0.contains("allowedTCPPorts = [ 2379 ]") })

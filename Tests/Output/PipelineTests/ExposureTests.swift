@@ -11,7 +11,7 @@ import Testing
   private static let expected = [
     "chainfire-cluster-join": 16, "chainfire": 12, "cluster-health-check": 16, "fiberlb": 16,
     "flaredb-cluster-join": 16, "flaredb": 12, "flashdns": 16, "iam-initial-setup": 16, "iam": 12,
-    "k8shost": 96,
+    "flaredb-awaits-chainfire": 16, "imagegen-mounts@": 8, "k8shost": 96,
     "lightningstor": 12, "plasmavmc": 21, "prismnet": 23, "membershipd-cluster": 12,
   ]
 
@@ -44,7 +44,8 @@ import Testing
       guard let start = line.firstRange(of: "Overall exposure level for ") else { continue }
       let parts = line[start.upperBound...].split(separator: " ")
       guard parts.count > 1 else { continue }
-      scores[String(parts[0].dropLast())] = Int(parts[1].filter { $0 != "." })
+      // The tool scores a template as an instance of its own choice.
+      scores[String(parts[0].dropLast()).replacing("@i.", with: "@.")] = Int(parts[1].filter { $0 != "." })
     }
     return scores
   }

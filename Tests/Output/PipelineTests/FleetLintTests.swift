@@ -17,5 +17,6 @@ import UnitLint
     #expect(notes.sorted() == Self.known)
   }
 
-  private static let known: [String] = []
+  /// PlasmaVMC leaves its guests running on purpose.
+  private static let known: [String] = ["LC032 plasmavmc.service"]
 }

@@ -21,8 +21,8 @@ from lab import HERE as LAB
 DEBIAN_PACKAGES = {
     "bash-interactive": "bash", "coreutils": "coreutils", "coreutils-full": "coreutils", "diffutils": "diffutils",
     "findutils": "findutils", "gnugrep": "grep", "gnused": "sed", "jq": "jq", "openssh": "openssh-client",
-    "postgresql-and-plugins": "postgresql-17 postgresql-client-17", "restic": "restic", "sqlite": "sqlite3",
-    "systemd": "systemd", "util-linux": "util-linux mount",
+    "postgresql-and-plugins": "postgresql-17 postgresql-client-17", "python3": "python3-minimal", "restic": "restic",
+    "sqlite": "sqlite3", "systemd": "systemd", "util-linux": "util-linux mount",
 }
 FLAKE = """{ outputs = _: { nixosConfigurations.NODE = import ./system.nix { modules = [ {
   networking.hostName = "NODE";
@@ -41,7 +41,10 @@ class EvaluatedHost:
         self.lab, self.node, self.pattern = lab, node, pattern
         self.flake = lab.directory / "evaluated"
         self.system = {}
-        lab.on(node, """set -e; mkdir -p /etc/postgresql-common; echo create_main_cluster=false >/etc/postgresql-common/createcluster.conf
+
+    def install_database(self):
+        """Installs the programs of PostgreSQL and of the backup, without Debian's units for them."""
+        self.lab.on(self.node, """set -e; mkdir -p /etc/postgresql-common; echo create_main_cluster=false >/etc/postgresql-common/createcluster.conf
             apt-get -q update; DEBIAN_FRONTEND=noninteractive apt-get -qy --no-install-recommends install jq openssh-client postgresql restic sqlite3
             systemctl disable --now postgresql; rm /usr/lib/systemd/system/postgresql*.service /usr/lib/systemd/system-generators/postgresql*""")
 
@@ -75,7 +78,8 @@ class EvaluatedHost:
                 directories.append(directory)
         for script in self.system["scripts"]:
             commands.append(write_command(script["command"].split()[0], "#!/bin/bash\nset -e\n" + script["text"]))
-        commands += self.postgresql_settings()
+        if "postgresql.service" in self.system["units"]:
+            commands += self.postgresql_settings()
         return self.lab.on(self.node, "bash", text="\n".join([*commands, f"find {' '.join(directories)} -mindepth 1"])).split()
 
     def postgresql_settings(self):

@@ -39,6 +39,7 @@ class Shop(LabCase):
         cls.save_over_sftp()
         lab.run("echo old-token | imagegen secrets set shop/token")
         cls.host = EvaluatedHost(lab, "web1", NAMES)
+        cls.host.install_database()
         cls.host.install()
         cls.reinstall()
 

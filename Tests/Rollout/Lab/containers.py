@@ -124,6 +124,23 @@ class HostCase(ProjectCase):
         return set(self.on(f"{self.podman} images --no-trunc --quiet; podman images --no-trunc --quiet").replace("sha256:", "").split())
 
 
+class Waiting(HostCase):
+    def test_a_container_waits_for_a_check_that_runs_in_another(self):
+        self.image("one")
+        services = self.project / "profiles/shop/services"
+        store = STORE.replace("{tcp: sql}", "{command: [test, '!', -e, /var/lib/store/busy]}").replace("100ms", "100ms, timeout: 20s")
+        (services / "store.yaml").write_text(store)
+        (services / "app.yaml").write_text(APP + "requires: [store.healthy]\n")
+        # With first-boot steps, first-boot.json lacks this check.
+        self.type("sed -i 's/enable: false/enable: true/' profiles/shop/fleet.yaml; imagegen lab up")
+        self.deploy()
+        self.on("touch /var/lib/store/busy; systemctl restart --no-block app")
+        eventually(lambda: self.on("journalctl -o cat -u app-awaits-store | grep -c 'ended with 1' || true") != "0")
+        self.assertEqual(self.on("systemctl is-active app || true"), "inactive")
+        self.on("rm /var/lib/store/busy")
+        eventually(lambda: self.on("systemctl is-active app || true") == "active")
+
+
 class Life(HostCase):
     drills = "closed-ports crash"
 

@@ -44,7 +44,7 @@ class Update(NixOSCase):
         self.assertEqual(self.systems(), before)
 
     def health_checks(self):
-        return [self.lab.on(node, "systemctl start cluster-health-check; systemctl show -p ExecMainPID cluster-health-check") for node in NODES]
+        return [self.lab.on(node, "systemctl is-system-running --wait; systemctl show -p ExecMainPID cluster-health-check") for node in NODES]
 
     def test_a_system_is_copied_tested_and_only_then_the_default(self):
         old, before, checks = self.systems(), self.starts(), self.health_checks()

@@ -15,6 +15,12 @@ class AsItIs(LabCase):
     example, packages = "profiles/plasmacloud", EQUIPPED
     nodes, network = OWN_NODES, "192.168.100.0/24"
 
+    def assert_a_guest_outlives_its_controller(self):
+        """The stand-in starts no guests, so the test puts a process into its control group."""
+        self.lab.on("node01", """set -e; setsid sleep 777 <&- &>/dev/null & guest=$!
+            echo $guest >/sys/fs/cgroup$(systemctl show --value -p ControlGroup plasmavmc)/cgroup.procs
+            systemctl restart plasmavmc; grep -q plasmavmc.service /proc/$guest/cgroup; grep -q '^State:.S' /proc/$guest/status; kill $guest""")
+
     def test_the_runbook_verifies_updates_and_rolls_back(self):
         lab = self.lab
         page = lab.project / "out/plasmacloud/RUNBOOK.md"
@@ -24,6 +30,7 @@ class AsItIs(LabCase):
         lab.wait_until_well()
         self.assertEqual(lab.run(runbook.commands(page, "Verify")).count("3 of 3 voters ready"), 2)
         first = nixos_hosts.systems(lab)
+        self.assert_a_guest_outlives_its_controller()
 
         lab.edit("fleet.yaml", "formed: false", "formed: true")
         lab.edit("fleet.yaml", "sequence: 1", "sequence: 2")

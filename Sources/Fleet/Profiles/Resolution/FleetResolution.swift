@@ -15,6 +15,7 @@ public struct FleetResolution {
   private var broken: Set<Name> = []
   private var disks: [TargetPath: Sourced<Name>] = [:]
   private var powerUses: [Name: Origin] = [:]
+  private var startPrerequisites: StartPrerequisites = .init()
   private var stepTwins: StepTwins = StepTwins()
   private var flakeGroupNumbers: [FlakeSettings: Int] = [:]
   private var flakeGroups: [Name: Int] = [:]
@@ -73,6 +74,8 @@ public struct FleetResolution {
     for file in profiles.nodes {
       if let entry = entry(file, context) { fleet.roster.append(entry) }
     }
+    for template in templates.values { startPrerequisites.add(template, groups: fleet.groups) }
+    startPrerequisites.record(in: &fleet.services)
     for (name, use) in powerUses { fleet.secrets[name]?.powerUse = use }
     report.merge(ClusterConfigCheck.report(on: profiles.fleet["cluster-config"], in: context))
     // Who is a member of what cannot be said then.
@@ -319,6 +322,7 @@ public struct FleetResolution {
       report.merge(checked.report)
       guard let template = checked.value else { continue }
       overridden[service.value] = template
+      startPrerequisites.add(template, groups: context.fleet.groups)
       let parameters = ParameterResolution.resolve(template, settings: node.tree)
       report.merge(parameters.report)
       let facts = facts(template, entry: entry, parameters: parameters.value ?? [:], context)

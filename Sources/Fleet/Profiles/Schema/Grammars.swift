@@ -246,8 +246,8 @@ enum Grammar {
       && !parts[1].contains("+")
   }
   static let dependency = ScalarType(
-    "a service, optionally with .started, .ready or .joined, such as chainfire.joined",
-    pattern: "^[a-z][a-z0-9-]*(\\.(started|ready|joined))?$", isUnique: true
+    "a service, optionally with .started, .ready, .healthy or .joined, such as chainfire.joined",
+    pattern: "^[a-z][a-z0-9-]*(\\.(started|ready|healthy|joined))?$", isUnique: true
   ) { DependencyName($0) != nil }
   static let url = ScalarType("a URL", pattern: "^(https?|man|file|info):.+$") { text in
     text.utf8.allSatisfy { (33...126).contains($0) }

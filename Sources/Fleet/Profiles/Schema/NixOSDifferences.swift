@@ -157,7 +157,7 @@ extension NixOSDifference {
       outcome: .partial(
         .warning, instead: "set `first-boot: {enable: true}`, and keep `files` among the `outputs`"),
       applies: {
-        $0.service.isGenerated && !($0.node.firstBoot.isEnabled.value && $0.node.outputs.contains(.files))
+        $0.service.isGenerated && !($0.node.hasFirstBootPlan && $0.node.outputs.contains(.files))
       })
   }
 

@@ -16,7 +16,7 @@ struct Ejection {
   /// The text that follows the key of a unit's setting if its value is a path in the active release.
   private static var releasePathAssignment: [UInt8] { Array(("=/" + BundleManifest.activeFiles).utf8) }
 
-  /// The units of the first boot, which run the installer.
+  /// The units of the first boot and the waits for a service's health, which run the installer.
   private var firstBootUnits: [String] { manifest.units.filter { $0.role == .step }.map { $0.name } }
 
   /// Returns the changes that the ejection would make.
@@ -40,9 +40,10 @@ struct Ejection {
       return nil
     }
     let restartError = restartUnits()
-    if !firstBootUnits.isEmpty { manager.stopRemovedUnits(firstBootUnits, extraSeconds: 0) }
+    let steps = manifest.units.filter { $0.role == .step }.flatMap { $0.startedNames }
+    if !steps.isEmpty { manager.stopRemovedUnits(steps, extraSeconds: 0) }
     try removeLinks(at: droppedPaths)
-    try unloadFirstBootUnits()
+    try unloadSteps(steps)
     return restartError
   }
 
@@ -106,7 +107,10 @@ struct Ejection {
     if key == "ExecStartPost" {
       return ByteMatcher.contains(line, subsequence: Array(HostChanges.goodRuns.utf8))
     }
-    return ["Requires", "Wants", "After"].contains(key) && firstBootUnits.contains(value)
+    // A template names its own instance of a wait.
+    let unitFile =
+      value.hasSuffix("@%i.service") ? String(value.dropLast("%i.service".count)) + ".service" : value
+    return ["Requires", "Wants", "After"].contains(key) && firstBootUnits.contains(unitFile)
   }
 
   // MARK: Units
@@ -158,8 +162,8 @@ struct Ejection {
   }
 
   /// Makes systemd forget the removed first-boot units, by resetting their failures and reloading its unit files.
-  private func unloadFirstBootUnits() throws(InstallerError) {
-    for unit in firstBootUnits where manager.state(of: unit) == "failed" {
+  private func unloadSteps(_ steps: [String]) throws(InstallerError) {
+    for unit in steps where manager.state(of: unit) == "failed" {
       manager.attempt(["reset-failed", unit])
     }
     do throws(InstallerError) {

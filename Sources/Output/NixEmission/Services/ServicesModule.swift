@@ -32,14 +32,15 @@ struct ServicesModule {
     self.shared = shared
     restore = RestoreOptions(all, units: units)
     steps = TargetPath(NodeUnits.firstBootFile).flatMap { contents[$0] }
-    hasSteps = node.firstBoot.isEnabled.value && units.map(\.name).contains(where: all.steps.contains)
+    hasSteps = node.hasFirstBootPlan && units.map(\.name).contains(where: all.steps.contains)
     values = roster.values(of: node)
     var owners: [String: Int] = [:]
     for service in node.services {
       let jobs: [String] = service.tasks.filter { $0.schedule != nil }.map { service.unitName(of: $0) }
       let own: [String] = service.isGenerated ? [service.unitFileName] : []
       let targets: [String] = [service.dependantsTarget, service.joinDependantsTarget]
-      for unit in own + targets + service.socketUnits + [service.joinUnit, service.setupUnit]
+      let waits = service.declaredHealthWaits.flatMap { [$0.unitFileName, $0.dependantsTarget] }
+      for unit in own + targets + waits + service.socketUnits + [service.joinUnit, service.setupUnit]
         + jobs.flatMap({ [$0 + ".service", $0 + ".timer"] })
       where owners[unit] == nil {
         owners[unit] = modules.count

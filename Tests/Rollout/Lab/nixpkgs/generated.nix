@@ -31,7 +31,7 @@ let
       system.activationScripts.accounts = "systemd-sysusers; [ ! -e /etc/tmpfiles.d/imagegen.conf ] || systemd-tmpfiles --create imagegen.conf";
       systemd.units = forEach (names (results + "/${node}/units")) (unit: rec {
         text = "${read "units/${unit}"}[Unit]\nX-Restart-Triggers=${triggers (read "units/${unit}")}\n";
-        wantedBy = filter (target: has "WantedBy=${target}" text) [ "multi-user.target" "sockets.target" ]
+        wantedBy = filter (target: has "WantedBy=${target}" text) [ "cluster-health-check.target" "multi-user.target" "sockets.target" ]
           ++ concatLists (filter isList (split "WantedBy=([a-z-]+[.]service)" text));
       });
     };

@@ -58,7 +58,8 @@ enum ServiceSchema {
       example: "{type: notify, timeout: 2min}"),
     Field(
       "requires", .list(.scalar(Grammar.dependency), minimum: 0),
-      "Services it cannot start without. One that only other nodes run is deployed first.",
+      "Services it cannot start without. `NAME.healthy` also waits for that service's readiness check at every start. "
+        + "One that only other nodes run is deployed first.",
       example: "[network-agent.ready]"),
     Field(
       "wants", .list(.scalar(Grammar.dependency), minimum: 0), "Services it uses if they are available.",

@@ -1,0 +1,3 @@
+service: web
+requires: [store.healthy]
+tasks: {greet: {script: echo hello}}

@@ -1,0 +1,3 @@
+service: packaged
+existing-unit: packaged.service
+requires: [slow.healthy]

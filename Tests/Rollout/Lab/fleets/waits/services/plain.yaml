@@ -1,0 +1,5 @@
+service: plain
+program: {main: {nix: "self#plain", payload: payloads/page, executable: plain, sha256: d340749744b0aac8c7bbed1360498ea86d345bdaf46dd3565820b7d9d518065d}}
+command: [{program: main}, ask]
+start: {restart: always, restart-delay: 1s}
+requires: [slow]
