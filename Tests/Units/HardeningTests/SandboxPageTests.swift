@@ -1,6 +1,7 @@
 import Hardening
 import Host
 import Repository
+import SystemdUnits
 import Testing
 
 /// docs/reference/sandboxes.md: an introduction, and the presets as `Hardening` has them.
