@@ -11,8 +11,11 @@ SERVICES = {
 }
 UNITS = ("client", "ledger@a", "store")
 WATCHES = ("imagegen-mounts@ledger@a", "imagegen-mounts@store")
-# A volume that is empty whenever it is mounted, and cannot be mounted while /srv/unplugged exists.
-MOUNT_HELPER = '#!/bin/sh\n[ ! -e /srv/unplugged ] && exec mount -t tmpfs -o mode=755 volume "$2"\n'
+# A volume that is empty whenever it is mounted, and cannot be mounted while /srv/unplugged exists. It is slow while /srv/slow does.
+MOUNT_HELPER = """#!/bin/sh
+while [ -e /srv/slow ]; do sleep 0.2; done
+[ ! -e /srv/unplugged ] && exec mount -t tmpfs -o mode=755 volume "$2"
+"""
 
 
 class Debian13(LabCase):
@@ -64,6 +67,13 @@ defaults: {{target: {{distribution: debian, version: "{cls.debian}"}}, firewall:
         self.await_watches("running")
         self.assertEqual(self.running(), [])
         self.on(f"rm /srv/unplugged; for path in {MOUNTS}; do mount $path; done")
+        self.assert_all_start()
+
+    def test_services_start_on_an_empty_volume_that_is_mounted_after_the_boot_has_created_directories(self):
+        self.on("touch /srv/slow")
+        self.lab.power_cycle(NODE)
+        eventually(lambda: self.on("systemctl is-active systemd-tmpfiles-setup || true") == "active")
+        self.on("rm /srv/slow")
         self.assert_all_start()
 
     def test_services_start_again_with_their_mount(self):
