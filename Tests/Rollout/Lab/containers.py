@@ -130,7 +130,7 @@ class Waiting(HostCase):
         services = self.project / "profiles/shop/services"
         store = STORE.replace("{tcp: sql}", "{command: [test, '!', -e, /var/lib/store/busy]}").replace("100ms", "100ms, timeout: 20s")
         (services / "store.yaml").write_text(store)
-        (services / "app.yaml").write_text(APP + "requires: [store.healthy]\n")
+        (services / "app.yaml").write_text(re.sub("files: .*", "requires: [store.healthy]", APP))
         # With first-boot steps, first-boot.json lacks this check.
         self.type("sed -i 's/enable: false/enable: true/' profiles/shop/fleet.yaml; imagegen lab up")
         self.deploy()
