@@ -17,6 +17,7 @@ in
       description = "Chainfire distributed configuration store";
       wants = [
         "network-online.target"
+        "imagegen-mounts@chainfire.service"
         "chainfire-dependants.target"
       ];
       after = [
@@ -32,7 +33,10 @@ in
       serviceConfig = {
         Type = "notify";
         ExecStart = "${packages.chainfire.server}/bin/chainfire-server --config /etc/chainfire/config.toml";
-        Environment = "CHAINFIRE_LOG_LEVEL=info";
+        Environment = [
+          "HOME=/var/lib/chainfire"
+          "CHAINFIRE_LOG_LEVEL=info"
+        ];
         DynamicUser = "yes";
         User = "chainfire";
         StateDirectory = "chainfire";
@@ -104,6 +108,7 @@ in
       wants = [
         "chainfire-cluster-join.service"
         "flaredb.service"
+        "flaredb-awaits-chainfire.service"
       ];
       unitConfig = {
         DefaultDependencies = "no";

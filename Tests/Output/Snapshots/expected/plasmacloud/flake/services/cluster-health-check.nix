@@ -23,11 +23,10 @@ in
       "prismnet.service"
     ];
     unitConfig.RequiresMountsFor = "/var/lib/first-boot-automation";
-    wantedBy = [ "multi-user.target" ];
+    wantedBy = [ "cluster-health-check.target" ];
 
     serviceConfig = {
       Type = "oneshot";
-      RemainAfterExit = "yes";
       ExecStart = "${cfg.executable} cluster-health";
       User = "root";
       StateDirectory = "first-boot-automation";
@@ -64,5 +63,11 @@ in
       ];
       UMask = "0077";
     };
+  };
+
+  systemd.targets.cluster-health-check = {
+    description = "Cluster health check of this boot";
+    unitConfig.X-OnlyManualStart = "true";
+    wantedBy = [ "multi-user.target" ];
   };
 }

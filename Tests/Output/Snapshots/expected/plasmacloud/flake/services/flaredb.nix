@@ -17,17 +17,20 @@ in
       description = "FlareDB time-series database";
       wants = [
         "network-online.target"
+        "imagegen-mounts@flaredb.service"
         "flaredb-dependants.target"
       ];
       after = [
         "network-online.target"
         "chainfire.service"
         "chainfire-cluster-join.service"
+        "flaredb-awaits-chainfire.service"
         "flaredb-dependants.target"
       ];
       requires = [
         "chainfire.service"
         "chainfire-cluster-join.service"
+        "flaredb-awaits-chainfire.service"
       ];
       unitConfig = {
         RequiresMountsFor = "/var/lib/flaredb";
@@ -38,6 +41,7 @@ in
       serviceConfig = {
         Type = "notify";
         ExecStart = "${packages.flaredb.server}/bin/flaredb-server --config /etc/flaredb/config.toml";
+        Environment = "HOME=/var/lib/flaredb";
         DynamicUser = "yes";
         User = "flaredb";
         StateDirectory = "flaredb";
@@ -91,27 +95,38 @@ in
       restartTriggers = [ config.environment.etc."flaredb/config.toml".source ];
     };
 
-    targets.flaredb-cluster-join-dependants = {
-      description = "Units that require flaredb-cluster-join.service";
-      wants = [
-        "iam.service"
-        "iam-initial-setup.service"
-      ];
-      unitConfig = {
-        DefaultDependencies = "no";
-        ConditionPathExists = "!/";
+    targets = {
+      flaredb-awaits-chainfire-dependants = {
+        description = "Units that require flaredb-awaits-chainfire.service";
+        wants = [ "flaredb.service" ];
+        unitConfig = {
+          DefaultDependencies = "no";
+          ConditionPathExists = "!/";
+        };
       };
-    };
 
-    targets.flaredb-dependants = {
-      description = "Units that require flaredb.service";
-      wants = [
-        "flaredb-cluster-join.service"
-        "iam.service"
-      ];
-      unitConfig = {
-        DefaultDependencies = "no";
-        ConditionPathExists = "!/";
+      flaredb-cluster-join-dependants = {
+        description = "Units that require flaredb-cluster-join.service";
+        wants = [
+          "iam.service"
+          "iam-initial-setup.service"
+        ];
+        unitConfig = {
+          DefaultDependencies = "no";
+          ConditionPathExists = "!/";
+        };
+      };
+
+      flaredb-dependants = {
+        description = "Units that require flaredb.service";
+        wants = [
+          "flaredb-cluster-join.service"
+          "iam.service"
+        ];
+        unitConfig = {
+          DefaultDependencies = "no";
+          ConditionPathExists = "!/";
+        };
       };
     };
 
@@ -119,6 +134,59 @@ in
     tmpfiles.rules = [
       "L+ /opt/flaredb/flaredb-server - - - - ${packages.flaredb.server}/bin/flaredb-server"
     ];
+  };
+
+  services.first-boot-automation.steps.flaredb-awaits-chainfire = {
+    description = "Wait of flaredb until chainfire is healthy";
+    bindsTo = [ "chainfire.service" ];
+    after = [
+      "chainfire.service"
+      "flaredb-awaits-chainfire-dependants.target"
+    ];
+    partOf = [ "flaredb.service" ];
+    wants = [ "flaredb-awaits-chainfire-dependants.target" ];
+    unitConfig.StartLimitIntervalSec = "0";
+
+    serviceConfig = {
+      Type = "oneshot";
+      ExecStart = "${cfg.executable} health chainfire --timeout 60";
+      User = "root";
+      LoadCredential = "cluster-config:${cfg.configFile}";
+      SuccessExitStatus = "SIGTERM";
+      Restart = "on-failure";
+      RestartSec = "1s";
+      TimeoutStartSec = "120s";
+      CapabilityBoundingSet = "";
+      LockPersonality = "yes";
+      MemoryDenyWriteExecute = "yes";
+      NoNewPrivileges = "yes";
+      PrivateDevices = "yes";
+      PrivateMounts = "yes";
+      PrivateTmp = "yes";
+      PrivateUsers = "yes";
+      ProtectClock = "yes";
+      ProtectControlGroups = "yes";
+      ProtectHome = "yes";
+      ProtectHostname = "yes";
+      ProtectKernelLogs = "yes";
+      ProtectKernelModules = "yes";
+      ProtectKernelTunables = "yes";
+      ProtectProc = "invisible";
+      ProtectSystem = "strict";
+      RemoveIPC = "yes";
+      RestrictAddressFamilies = "AF_INET AF_INET6 AF_NETLINK AF_UNIX";
+      RestrictNamespaces = "yes";
+      RestrictRealtime = "yes";
+      RestrictSUIDSGID = "yes";
+      SystemCallArchitectures = "native";
+      SystemCallErrorNumber = "EPERM";
+      SystemCallFilter = [
+        "@system-service"
+        "~@privileged @resources"
+        "setrlimit"
+      ];
+      UMask = "0077";
+    };
   };
 
   services.first-boot-automation.steps.flaredb-cluster-join = {

@@ -17,6 +17,7 @@ in
       "network-online.target"
       "chainfire.service"
       "prismnet.service"
+      "imagegen-mounts@k8shost.service"
     ];
     after = [
       "network-online.target"

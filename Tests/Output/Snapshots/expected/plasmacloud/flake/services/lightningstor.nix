@@ -16,6 +16,7 @@ in
     wants = [
       "network-online.target"
       "chainfire.service"
+      "imagegen-mounts@lightningstor.service"
     ];
     after = [
       "network-online.target"
@@ -31,6 +32,7 @@ in
     serviceConfig = {
       Type = "notify";
       ExecStart = "${packages.lightningstor.server}/bin/lightningstor-server --config /etc/lightningstor/config.toml";
+      Environment = "HOME=/var/lib/lightningstor";
       DynamicUser = "yes";
       User = "lightningstor";
       StateDirectory = "lightningstor";
@@ -74,6 +76,7 @@ in
         "~@privileged"
       ];
       UMask = "0077";
+      ExecPaths = "/var/lib/lightningstor";
     };
     path = lib.mkOrder 2000 [
       "/run/wrappers"

@@ -17,6 +17,7 @@ in
       "network-online.target"
       "chainfire.service"
       "iam.service"
+      "imagegen-mounts@plasmavmc.service"
     ];
     after = [
       "network-online.target"
@@ -32,8 +33,9 @@ in
     serviceConfig = {
       Type = "notify";
       ExecStart = "${packages.plasmavmc.server}/bin/plasmavmc-server --config /etc/plasmavmc/config.toml";
-      DynamicUser = "yes";
+      Environment = "HOME=/var/lib/plasmavmc";
       User = "plasmavmc";
+      Group = "plasmavmc";
       StateDirectory = "plasmavmc";
       StateDirectoryMode = "0700";
       LoadCredential = [
@@ -45,7 +47,6 @@ in
       RestartSec = "10s";
       TimeoutStartSec = "60s";
       TimeoutStopSec = "90s";
-      KillMode = "mixed";
       AmbientCapabilities = "CAP_NET_ADMIN";
       CapabilityBoundingSet = "CAP_NET_ADMIN";
       DeviceAllow = [
@@ -81,6 +82,8 @@ in
         "~@privileged"
       ];
       UMask = "0077";
+      KillMode = "process";
+      OOMPolicy = "continue";
     };
     path = lib.mkOrder 2000 [
       "/run/wrappers"
@@ -88,6 +91,12 @@ in
       pkgs.python3
     ];
     restartTriggers = [ config.environment.etc."plasmavmc/config.toml".source ];
+  };
+
+  users.groups.plasmavmc = { };
+  users.users.plasmavmc = {
+    isSystemUser = true;
+    group = "plasmavmc";
   };
 
   # Tasks and configuration files find the programs where other systems have them.

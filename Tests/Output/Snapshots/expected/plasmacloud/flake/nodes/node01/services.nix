@@ -21,6 +21,7 @@ in
     ../../services/plasmavmc.nix
     ../../services/prismnet.nix
     ../../services/cluster-health-check.nix
+    ../../services/imagegen-mounts.nix
   ];
   _module.args.thisNode = thisNode;
 
