@@ -20,6 +20,7 @@ struct UnitReload {
     // A unit that is not loaded has stopped already, and systemctl(1) would fail on it.
     let running = removed.filter { !returning.contains($0) && manager.state(of: $0) != "inactive" }
     stop(running, of: release)
+    stopMountWatches(of: release)
     resetFailures(of: running)
     try manager.run(["daemon-reload"], failureCode: .manager)
     guard !returning.isEmpty else { return }
@@ -34,6 +35,14 @@ struct UnitReload {
     for group in [names.filter { $0 != firewall }, names.filter { $0 == firewall }] where !group.isEmpty {
       manager.stopRemovedUnits(group, extraSeconds: seconds)
     }
+  }
+
+  /// Stops the instances of a release's mount watch if its template is gone. Their services may well keep running.
+  private func stopMountWatches(of release: InstalledRelease?) {
+    let path = NodePaths.unitDirectory + "imagegen-mounts@.service"
+    guard release?.paths.contains(path) == true else { return }
+    let isGone = ignoringIOErrors { () throws(InstallerError) in try context.tree.find(path) == nil }
+    if isGone == true { manager.stopRemovedUnits(["imagegen-mounts@*.service"], extraSeconds: 0) }
   }
 
   /// Warns about removed units that have failed, and keeps them from staying among the host's failed units.
