@@ -50,6 +50,11 @@ extension ServiceSandbox {
     return "run `\(imagegen: .labDrill, "sandbox")` to find the exceptions that \(service.name.value) needs"
   }
 
+  /// Returns the relaxation for a directory in /run that a journal shows to be missing. No exception would create it.
+  public func missingRuntimeDirectory(in journal: [String]) -> Relaxation? {
+    Symptoms(sandbox: self, journal: journal).missingRuntimeDirectory
+  }
+
   /// Returns the advice to apply relaxations: "set `sandbox: {preset: application}`".
   public func advice(applying relaxations: [Relaxation]) -> String {
     ProfileChange(applying: relaxations, to: service).instruction

@@ -26,7 +26,8 @@ struct Symptoms {
     let checks: [(JournalLine) -> Diagnosis?] = [
       missingPath, fatalSystemCall, unexecutableState, generatedCode, changeOfUser, demandForRoot,
       unwritableHome,
-      runtimeDirectory, readOnlyPath, hiddenPath, addressFamily, privilegedOperation, foreignDirectory,
+      runtimeDirectory, fileInRun, readOnlyPath, hiddenPath, addressFamily, privilegedOperation,
+      foreignDirectory,
       missingHome,
       unnamedPrivilege,
     ]
@@ -94,15 +95,43 @@ struct Symptoms {
       cause: "the service has no HOME that it can write to", remedy: sandbox.advice(applying: [.home]))
   }
 
-  /// Only root can create a directory in /run, even where the sandbox leaves that writable.
+  /// The relaxation that creates the directory in /run which the journal shows to be missing.
+  var missingRuntimeDirectory: Relaxation? { lines.lazy.compactMap(missingRuntimeDirectory(in:)).first }
+
   private func runtimeDirectory(in line: JournalLine) -> Diagnosis? {
-    guard line.isReadOnly || line.isDenied && reportsNewDirectory(line), service.runtimeDirectory == nil,
+    missingRuntimeDirectory(in: line).map {
+      Diagnosis(cause: "the service has no directory in /run", remedy: sandbox.advice(applying: [$0]))
+    }
+  }
+
+  /// Only root can create a directory in /run, even where the sandbox leaves that writable.
+  private func missingRuntimeDirectory(in line: JournalLine) -> Relaxation? {
+    let lacksDirectory = line.mentions(["no such file", "enoent"]) && reportsNewFile(line)
+    guard line.isReadOnly || lacksDirectory || line.isDenied && reportsNewDirectory(line),
+      service.runtimeDirectory == nil,
       let components = writtenDirectory(in: line)?.description.trimmingPrefix("/var").split(separator: "/"),
       components.count > 1, components[0] == "run"
     else { return nil }
+    return .runtimeDirectory(String(components[1]))
+  }
+
+  /// An exception that let a service write to /run itself would also let it change the host's units.
+  private func fileInRun(in line: JournalLine) -> Diagnosis? {
+    guard line.isDenied || line.isReadOnly, reportsNewFile(line), let path = line.paths.last,
+      path.parent?.description.trimmingPrefix("/var") == "/run"
+    else { return nil }
+    let directory = service.runtimeDirectory?.value ?? service.name.value.description
+    let move = "change \(path) to /run/\(directory)/\(path.lastComponent)"
     return Diagnosis(
-      cause: "the service has no directory in /run",
-      remedy: sandbox.advice(applying: [.runtimeDirectory(String(components[1]))]))
+      cause: "only root can create files in /run",
+      remedy: service.runtimeDirectory == nil
+        ? sandbox.advice(applying: [.runtimeDirectory(directory)]) + ", and " + move : move)
+  }
+
+  /// Returns whether a line is about the program's own PID file or socket, and not about that of a server.
+  private func reportsNewFile(_ line: JournalLine) -> Bool {
+    line.mentionsNearby(["pid", "write", "creat", "bind", "listen"])
+      && !line.mentionsNearby(["connect", "dial"])
   }
 
   private func reportsNewDirectory(_ line: JournalLine) -> Bool {

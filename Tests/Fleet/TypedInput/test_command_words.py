@@ -42,6 +42,12 @@ class Warnings(CommandWordCase):
                          ["reload: SIGHUP", "{env: PORT}", '"--peers=a,b"', "--workers, 4"])
         self.assertEqual(self.arguments(), ["--port", "${PORT}", "--peers=a", "b", "--workers 4"])
 
+    def test_a_specifier_in_a_path_moves_to_the_unit(self) -> None:
+        template = f"{COMMAND}instances: [eu]\n"
+        self.write_service(template + 'start: {type: forking, pid-file: "/run/web/%i.pid"}')
+        self.write_service(template + "start: {type: forking}\n" + self.advised(self.only_finding("PR190"))[0])
+        self.assertIn("PIDFile=/run/web/%i.pid\n", self.built("web@.service").read_text())
+
     def test_every_key_with_a_command_is_checked(self) -> None:
         self.write("app/main.c", "")
         self.commit()

@@ -17,6 +17,5 @@ import UnitLint
     #expect(notes.sorted() == Self.known)
   }
 
-  /// PlasmaVMC leaves its guests running on purpose.
-  private static let known: [String] = ["LC032 plasmavmc.service"]
+  private static let known: [String] = []
 }

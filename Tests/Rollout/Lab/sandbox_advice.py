@@ -1,5 +1,7 @@
 """The advice of `deploy` after a failed start, applied literally to real programs."""
 
+import re
+
 import yaml
 from hosts import DEBIAN
 from sandbox_case import ZOOKEEPER, SandboxCase, advised_keys, python_service, shell_service
@@ -98,6 +100,17 @@ class Files(AdviceCase):
 
     def test_a_directory_in_run_becomes_the_runtime_directory(self):
         self.assert_cured("pids", shell_service("mkdir -p /run/pids"), "runtime-directory: pids")
+
+    def test_a_pid_file_in_a_missing_directory_needs_the_runtime_directory(self):
+        self.assert_cured("chat", python_service("open('/run/chat/chat.pid', 'w')"), "runtime-directory: chat")
+
+    def test_a_pid_file_in_run_moves_to_the_runtime_directory(self):
+        output = self.fail_to_start("proxy", shell_service("echo 1 >/run/proxy.pid"))
+        advice = output[output.rindex("help: "):]
+        moved = re.search(r"change /run/proxy.pid to (\S+)", advice)[1]
+        self.describe({"proxy": shell_service(f"echo 1 >{moved}")})
+        self.paste({"proxy": advised_keys(advice)})
+        self.deploy()
 
     def test_a_missing_directory_in_writes_needs_a_user(self):
         self.assert_cured("spool", shell_service("touch /srv/spool/a", writes=["/srv/spool"]), "user: spool")

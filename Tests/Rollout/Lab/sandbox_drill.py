@@ -102,6 +102,19 @@ class Programs(SandboxCase):
         self.paste({"quiet": result["yaml"]})
         self.deploy()
 
+    def test_5_a_release_is_never_installed_unstarted_outside_a_lab(self):
+        result = subprocess.run(["unshare", "--net", os.environ["IMAGEGEN"], "deploy", "--no-start", "--yes"], cwd=self.project,
+                                capture_output=True, text=True, check=False)
+        self.assertEqual(result.returncode, 2)
+        self.assertIn("only `imagegen lab drill` can use --no-start", result.stderr)
+
+    def test_6_a_directory_in_run_that_no_exception_creates_is_found(self):
+        self.describe({"chat": shell_service("bash -c 'echo 1 >/run/chat/chat.pid'")})
+        result = self.drill()["chat"]
+        self.assertEqual(yaml.safe_load(result["yaml"]), {"runtime-directory": "chat"})
+        self.paste({"chat": result["yaml"]})
+        self.deploy()
+
     def copies(self) -> list[str]:
         """Returns the directories and control groups of the lab's copies."""
         lab = self.project / "out/.lab"

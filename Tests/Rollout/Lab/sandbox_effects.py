@@ -54,6 +54,7 @@ EXCEPTIONS = [
     Case({"ProtectProc": "default"}, "exists /proc/1"),
     Case({"ProtectSystem": "no"}, "write /srv/open"),
     Case({"ProtectSystem": "yes"}, "write /srv/open"),
+    Case({"ReadOnlyPaths+": "/run"}, "write /run/open", "EROFS"),
     Case({"RestrictAddressFamilies+": "AF_PACKET"}, "socket AF_PACKET", "EPERM"),
     Case({"RestrictAddressFamilies-": "AF_NETLINK"}, "socket AF_NETLINK", "EAFNOSUPPORT"),
     Case({"RestrictAddressFamilies-": "AF_NETLINK"}, "socket AF_NETLINK", "EAFNOSUPPORT", "none"),

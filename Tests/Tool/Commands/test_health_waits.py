@@ -40,6 +40,15 @@ class OneNode(WaitCase):
         self.write_service("web", "requires: [store.healthy]")
         self.write_node("services: [store, web]")
 
+    def test_a_wait_ends_the_note_about_a_service_that_may_not_listen_yet(self):
+        self.write_service("store")
+        self.edit("services/store.yaml", "{program: server}", "{program: server}, --listen, {listen: api}")
+        self.write_service("web", "requires: [store]")
+        (finding,) = self.findings("GR028")
+        self.assertIn("NAME.healthy in `requires`", finding["help"])
+        self.write_service("web", "requires: [store.healthy]")
+        self.assertEqual(self.findings("GR028"), [])
+
     def test_the_help_for_ready_offers_a_wait_that_orders_the_boot(self):
         for key in ("requires", "wants", "after"):
             with self.subTest(key):

@@ -11,6 +11,7 @@ struct ExpansionCheck {
     var check = ExpansionCheck(service: service, advice: ExpansionAdvice(service: service))
     check.checkCommands()
     check.checkVariables()
+    check.checkPaths()
     return check.report
   }
 
@@ -64,6 +65,20 @@ struct ExpansionCheck {
       }
       guard let first = expansions.first else { continue }
       warn(about: first, in: entry.value, help: advice.help(for: expansions, in: entry, isInUnit: areInUnit))
+    }
+  }
+
+  private mutating func checkPaths() {
+    let paths = [
+      ("PIDFile", service["start"]?["pid-file"]), ("WorkingDirectory", service["working-directory"]),
+    ]
+    for case (let directive, let node?) in paths {
+      guard let text = node.scalarText, let specifier = Expansion.specifiers(in: text).first else { continue }
+      report.add(
+        Diagnostic(
+          InputRules.unexpandedText, "\(text[specifier.range]) is not expanded, so it is a part of the path",
+          at: node.span,
+          help: "remove it here, and write `unit: {Service: {\(directive): \(YAMLScalar.quoted(text))}}`"))
     }
   }
 

@@ -29,8 +29,10 @@ extension ProfileHelp {
     case "SE013": return "choose a stricter `sandbox.preset`, or set the directive in `sandbox.except`"
     case "SE016": return sandbox.advice(lifting: .executableMemory)
     case "SE017", "SE020", "SE021":
-      return
-        "name each capability in `sandbox.except.AmbientCapabilities+` alone, which sets all else that it needs"
+      let capabilities = UnitWords.plain(setting.directive.value).filter { $0.hasPrefix("CAP_") }
+      return capabilities.isEmpty
+        ? "name each capability in `sandbox.except.AmbientCapabilities+` alone, which sets all else that it needs"
+        : sandbox.advice(applying: capabilities.map(Relaxation.capability))
     case "SE019": return setting.isVerbatim ? nil : sandbox.advice(applying: [.addressFamily("AF_UNIX")])
     case "SE030": return adviceForBlockedCommand(in: sandbox)
     default: return nil
@@ -95,6 +97,8 @@ extension ProfileHelp {
     case "EX037": return "declare the directory in `runtime-directory`"
     case "EX043": return "set `limits: {nofile: \"1024:524288\"}`"
     case "EX051": return "give each service a `runtime-directory` of its own"
+    case "GR028":
+      return "write that service as NAME.healthy in `requires`, which waits for its `health.ready`"
     case "LC005", "LC031": return "change `start.type` or `start.restart`"
     default: return nil
     }

@@ -8,8 +8,8 @@ final class ExceptionSearch {
   private(set) var startCount: Int = 0
 
   private let trials: ServiceTrials
-  private let service: Service
-  private let tiers: [[Relaxation]]
+  private let sandbox: ServiceSandbox
+  private var tiers: [[Relaxation]]
   private let log: (String) -> Void
   /// The limits of a rollout, which the result has to meet.
   private let fullLimits: StartLimits
@@ -21,11 +21,14 @@ final class ExceptionSearch {
   /// The least milliseconds for which the search watches a healthy service.
   private static let shortSteadyTime: Int = 1_500
 
+  private var service: Service { sandbox.service }
+
   /// - Parameter sandbox: The service on one of its nodes, which decides what can be relaxed.
   init(for sandbox: ServiceSandbox, trials: ServiceTrials, log: @escaping (String) -> Void) {
     self.trials = trials
     self.log = log
-    service = sandbox.service
+    self.sandbox = sandbox
+    let service = sandbox.service
     tiers = sandbox.candidates
     let timeout = service.start.timeout.value.milliseconds
     fullLimits = StartLimits(
@@ -45,8 +48,15 @@ final class ExceptionSearch {
     // A program that fails late would seem to pass a short watch.
     limits.steady = min(fullLimits.steady, Self.shortSteadyTime + 2 * unchanged.healthyTime)
 
+    var outcome = try await findPassingTiers()
+    if case .failure(let failure) = outcome,
+      let directory = sandbox.missingRuntimeDirectory(in: failure.journal ?? unchanged.journal)
+    {
+      tiers[0].insert(directory, at: 0)
+      outcome = try await findPassingTiers()
+    }
     var candidates: [Relaxation]
-    switch try await findPassingTiers() {
+    switch outcome {
     case .success(let relaxations): candidates = relaxations
     case .failure(let failure):
       try await trials.install([])

@@ -80,10 +80,13 @@ struct SandboxVerdict: Sendable {
   /// A hint at a tighter solution, or at a restriction that the drill could not lift.
   private var note: String? {
     switch finding {
+    case .curable(let relaxations) where relaxations.contains(.capability("CAP_DAC_OVERRIDE")):
+      """
+      CAP_DAC_OVERRIDE comes close to root, because it lets the program change the host's files in /run. Try first to move \
+      its PID file and sockets to a `runtime-directory`, and its data to `state`, or set `user` to its package's account.
+      """
     case .curable(let relaxations) where relaxations.contains(.capability("CAP_SETUID")):
       "The program changes its own user. If you can turn that off, it needs fewer exceptions."
-    case .curable(let relaxations) where relaxations.contains(.capability("CAP_DAC_OVERRIDE")):
-      "The program uses files of other accounts. If you point it to its `state`, it needs fewer exceptions."
     case .incurable where service.rawDirectives.contains { $0.section == "Service" }:
       "The directives under `unit` stayed as they are in every start."
     default: nil

@@ -6,10 +6,8 @@ internal import YAMLSources
 extension ServiceSchema {
   static let reload: ScalarType = ScalarType(
     "true, false or a signal such as SIGHUP", aliases: Grammar.booleanSpellings,
-    normalize: { "SIG" + $0.uppercased().trimmingPrefix("SIG") }
-  ) { text in
-    Grammar.truth(text) != nil || ["SIGHUP", "SIGUSR1", "SIGUSR2", "SIGWINCH"].contains(text)
-  }
+    normalize: { "SIG" + $0.uppercased().trimmingPrefix("SIG") },
+    accepts: { Grammar.truth($0) != nil || ["SIGHUP", "SIGUSR1", "SIGUSR2", "SIGWINCH"].contains($0) })
 }
 
 extension ServiceResolution {

@@ -52,6 +52,15 @@ enum Readiness {
     }.joined()
   }
 
+  /// Returns whether a unit is, or comes after, the one with which `NAME.healthy` waits for the other's health check.
+  private static func awaitsHealth(of other: UnitCase, in item: UnitCase) -> Bool {
+    let earlier = item.dependencies.filter { $0.kind == .after }.compactMap { item.context.unit(at: $0.to) }
+    return ([item] + earlier).contains { wait in
+      wait.unit.name.description.contains("-awaits-")
+        && wait.unit.values(.after).contains(other.unit.name.description)
+    }
+  }
+
   static let rules = [
     UnitRule(
       simple, traits: [.misses(.type)],
@@ -59,7 +68,7 @@ enum Readiness {
         item.eachRequirement { other, setting in
           guard other.isDaemon, ["simple", "exec"].contains(other.unit.value(.type) ?? "simple"),
             !other.unit.has(.busName), !other.dependants.contains(where: { $0.kind == .triggers }),
-            other.listens
+            other.listens, !awaitsHealth(of: other, in: item)
           else { return }
           report.add(
             item.finding(

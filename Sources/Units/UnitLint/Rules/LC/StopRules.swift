@@ -59,6 +59,10 @@ enum StopRules {
           item.setting.value == "none" || !item.unit.isDelegated
         else { return }
         let isNone = item.setting.value == "none"
+        // A manager of virtual machines leaves its guests running for the same reason.
+        guard isNone || !item.unit.values(.deviceAllow).contains(where: { $0.hasPrefix("/dev/kvm") }) else {
+          return
+        }
         // A stop command may end the processes itself, and a oneshot's are over by then.
         let staysAlive: Bool =
           isNone && !item.unit.has(.execStop) && !item.unit.has(.execStopPost)
