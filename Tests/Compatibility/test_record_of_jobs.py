@@ -37,7 +37,7 @@ class Jobs(unittest.TestCase):
             text = self.places.programs.run("IMAGEGEN_HELP=all imagegen deploy --help", directory)[1]
         own = re.findall(r"(?m)^  (?:-\w,|   ) --([a-z-]+)", text.split("Common options:")[0])
         self.assertCountEqual(own, [*OPTIONS, "variation", "overwrite-kept", "allow-key", "rebuild", "restore", "start-empty", "signatures",
-                                    "set-aside"])
+                                    "set-aside", "no-start"])
 
     def test_every_option_is_read_refused_or_named_in_a_note(self):
         for job, option in self.pairs:

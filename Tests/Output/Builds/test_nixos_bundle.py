@@ -33,6 +33,8 @@ class NixOSBundle(BuildCase):
         self.link("/etc/static", "/nix/store/etc")
         self.write("/nix/store/etc/hostname", "node01\n")
         self.write("/nix/store/etc/os-release", 'ID=nixos\nVERSION_ID="26.11"\n')
+        self.write("/etc/passwd", "root:x:0:0::/root:/bin/sh\nplasmavmc:x:999:999::/var/empty:/bin/false\n")
+        self.write("/etc/group", "root:x:0:\nplasmavmc:x:999:\n")
         for name in "hostname", "os-release", "systemd/system":
             self.link(f"/etc/{name}", f"/etc/static/{name}")
         for name in "curl", "env", "imagegen-install", "python3":

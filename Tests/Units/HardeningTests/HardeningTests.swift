@@ -26,7 +26,7 @@ import Testing
         let directive = String(exception.0.prefix(while: \.isLetter))
         return Sandbox.Exception(
           directive: written(directive, 10 + index),
-          operation: .init(rawValue: String(exception.0.dropFirst(directive.count)))!,
+          operation: .init(rawValue: String(exception.0.dropFirst(directive.count))) ?? .set,
           values: exception.1.map { written($0, 20 + index) }, reason: written(reason, 30 + index))
       })
   }

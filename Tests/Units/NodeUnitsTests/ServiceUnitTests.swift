@@ -96,7 +96,7 @@ import Testing
     let units = try #require(NodeUnits.units(for: node).value)
     let worker = try #require(units.first { $0.name == "worker@.service" })
     #expect(worker.values("StateDirectory", in: "Service") == ["worker/%i"])
-    #expect(worker.values("Environment", in: "Service") == ["INSTANCE=%i"])
+    #expect(worker.values("Environment", in: "Service") == ["HOME=/var/lib/worker/%i", "INSTANCE=%i"])
     #expect(worker.values("DefaultInstance", in: "Install") == ["a"])
     #expect(NodeUnits.enabledUnits(of: node).contains("worker@b\\x2dc.service"))
     #expect(!NodeUnits.enabledUnits(of: node).contains("worker@.service"))

@@ -106,8 +106,8 @@ command: [{program: main}]
         self.assertEqual(self.lint("--all"), [])
 
     def test_the_advice_for_a_dropped_capability_restores_it(self):
-        lines = "sandbox: {{preset: application}}\nunit: {{Service: {{AmbientCapabilities: CAP_IPC_LOCK, {}}}}}\n"
-        self.write(fleet(lines.format("")))
+        lines = "{}\nunit: {{Service: {{AmbientCapabilities: CAP_IPC_LOCK}}}}\n"
+        self.write(fleet(lines.format("sandbox: {preset: application}")))
         [warning] = self.lint("--all")
         self.assertEqual(warning["code"], "SE017")
         self.assertEqual(self.found(fleet(lines.format(re.search("`(.*)`", warning["help"])[1])), "--all"), [])
@@ -160,7 +160,7 @@ class ExistingUnits(FleetCase):
     def test_the_advice_for_a_missing_unit_declares_it(self):
         files = fleet("unit: {Unit: {Requires: ssh.service, After: ssh.service}}\n", node_count=1)
         self.write(files)
-        unit = re.search("`existing-unit: (.*)`", self.run_with_status(1, "check"))[1]
+        unit = re.search("`existing-unit: (.*?)`", self.run_with_status(1, "check"))[1]
         self.assertEqual(self.found(files | self.existing("login", unit) | node(1, "services+: [login]\n"), "--all"), [])
 
 
