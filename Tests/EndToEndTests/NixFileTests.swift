@@ -146,6 +146,9 @@ import Testing
       if option.key == "stopIfChanged", option.value == .bool(false) {
         return ["Service X-StopIfChanged=false"]
       }
+      if option.key == "restartIfChanged", option.value == .bool(false) {
+        return ["Service X-RestartIfChanged=false"]
+      }
       let key = option.key.prefix(1).uppercased() + option.key.dropFirst()
       return lines(sections[option.key] ?? "Unit", key, option.value)
     }.sorted()

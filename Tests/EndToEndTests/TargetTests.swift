@@ -122,7 +122,7 @@ import Testing
     "deploy": """
     NODE all canary confirm-within interrupt offline out pin reboot remove resume rollback secrets secrets-only skip \
     together without yes allow-downgrade allow-failed at-once recover-secret replace-key restore-secret start-anew \
-    dry-run install kexec mirror variation wipe upgrade restart overwrite-kept allow-key rebuild restore start-empty \
+    dry-run install kexec mirror variation no-start wipe upgrade restart overwrite-kept allow-key rebuild restore start-empty \
     set-aside \
     signatures
     """,

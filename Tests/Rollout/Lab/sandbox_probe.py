@@ -51,6 +51,12 @@ def write(directory):
     return pathlib.Path(directory, "on-host").exists()
 
 
+def give_away():
+    """A dynamic user's state may be mounted with a mapping that has no other owner."""
+    pathlib.Path("/tmp/gift").touch()
+    return os.chown("/tmp/gift", 1, 1) is None
+
+
 def execute_state():
     path = scratch_file()
     shutil.copy("/bin/true", path)
@@ -85,7 +91,7 @@ ATTEMPTS = {
     "execute": execute_state,
     "exists": lambda path: pathlib.Path(path).stat() is not None,
     "generate-code": lambda: mmap.mmap(-1, 1, prot=mmap.PROT_WRITE | mmap.PROT_EXEC) is not None,
-    "give-away": lambda: os.chown(scratch_file(), 1, 1) is None,
+    "give-away": give_away,
     "group": lambda name: grp.getgrnam(name).gr_gid in os.getgroups(),
     "home": lambda: os.environ.get("HOME"),
     "i386": call_as_i386,

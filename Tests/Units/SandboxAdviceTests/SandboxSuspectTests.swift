@@ -80,7 +80,7 @@ struct SandboxSuspectTests {
   }
 
   @Test func `a file in a shared directory gets no advice that cannot help`() throws {
-    let found = try #require(try suspect(#"open() "/run/nginx.pid" failed (30: Read-only file system)"#))
+    let found = try #require(try suspect(#"open() "/var/log/nginx.log" failed (30: Read-only file system)"#))
     #expect(found.remedy.hasPrefix("run `imagegen lab drill sandbox`"))
   }
 
@@ -108,7 +108,7 @@ struct SandboxSuspectTests {
 
   @Test(arguments: [
     "open /etc/web.conf: no such file or directory", "JIT enabled", "housekeepermissions failed",
-    "12:00:01 bind /run/a.sock: permission denied",
+    "12:00:01 connect /run/a.sock: permission denied",
   ])
   func `other lines point to nothing`(line: String) throws { #expect(try suspect(line) == nil) }
 }
