@@ -103,7 +103,7 @@ class Programs(SandboxCase):
         self.deploy()
 
     def test_5_a_release_is_never_installed_unstarted_outside_a_lab(self):
-        result = subprocess.run(["unshare", "--net", os.environ["IMAGEGEN"], "deploy", "--no-start", "--yes"], cwd=self.project,
+        result = subprocess.run(["unshare", "--net", os.environ["IMAGEGEN"], "deploy", "f", "--no-start"], cwd=self.project,
                                 capture_output=True, text=True, check=False)
         self.assertEqual(result.returncode, 2)
         self.assertIn("only `imagegen lab drill` can use --no-start", result.stderr)
