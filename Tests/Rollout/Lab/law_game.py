@@ -208,7 +208,9 @@ class Game:
             self.demand_release(node, wanted, tokens)
             facts = self.seen[node]
             done = {f"restart of {name[4:]}": facts[name] != run for name, run in earlier.items() if name.startswith("run ") and name in facts}
-            said = {name: name.split()[2] in step.get("restarts", ()) for name in done} if step.get("restartsKnown", True) else {}
+            # The watch for a service's mounts restarts with that service, which the plan names.
+            said = {name: name.split()[2].removeprefix("imagegen-mounts@") in step.get("restarts", ())
+                    for name in done if step.get("restartsKnown", True)}
             said |= {f"unit {name}": None for name in step.get("stops", ())}
             said |= {f"package {name}": "installed, manual" for name in step.get("packages", ())}
             self.record("True", node, unmet(said, facts | done))
