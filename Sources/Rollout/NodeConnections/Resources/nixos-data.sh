@@ -99,7 +99,8 @@ prepare_switch() {
     shift 2
   done
   shift
-  "$@" || { end_delays; return 1; }
+  # The status of a failed switch tells whether it has rolled back.
+  "$@" || { switch_status=$?; end_delays; return $switch_status; }
 }
 
 # continue_switch SYSTEM SECONDS strict|patient [UNIT]…: starts these units of those that wait, or else all of them.
