@@ -38,6 +38,11 @@ struct DynamicUserRestriction {
 }
 
 extension Hardening {
+  /// Returns whether systemd mounts the service's state with `noexec`, as it does for a dynamic user from version 257.
+  public static func forbidsExecutingState(of service: Service, on node: Node) -> Bool {
+    service.user == nil && node.target.systemdVersion.value >= 257
+  }
+
   /// Returns whether an exception takes effect only for a service with `user`.
   public static func isCancelledByDynamicUser(_ exception: Sandbox.Exception) -> Bool {
     DynamicUserRestriction(overruling: exception) != nil

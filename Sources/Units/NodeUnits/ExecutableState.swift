@@ -5,16 +5,13 @@ import SystemdUnits
 
 /// Decides whether a service can execute files in its state, which systemd mounts with `noexec` for a dynamic user.
 struct ExecutableState {
-  /// The first version of systemd that does so.
-  private static let firstVersionWithNoExec: Int = 257
-
   private let service: Service
   private let isMountedNoExec: Bool
   private let isOpened: Bool
 
   init(of service: Service, on node: Node) {
     self.service = service
-    isMountedNoExec = service.user == nil && node.target.systemdVersion.value >= Self.firstVersionWithNoExec
+    isMountedNoExec = Hardening.forbidsExecutingState(of: service, on: node)
     isOpened =
       node.compatibility.includes(.executableState)
       && service.sandbox.preset.value != Hardening.defaultPreset.name

@@ -11,9 +11,6 @@ public struct ServiceSandbox: Sendable {
   public let unit: UnitFile
   let effective: EffectiveSandbox
 
-  /// The first systemd that mounts the state of a dynamic user with `noexec`.
-  private static let firstVersionWithoutExecutableState: Int = 257
-
   /// Generates the unit of a service. Returns `nil` if imagegen writes none for it.
   public init?(service: Service, on node: Node) {
     guard service.isGenerated,
@@ -50,9 +47,7 @@ public struct ServiceSandbox: Sendable {
 
   /// The state directories in which systemd lets nothing be executed.
   var unexecutableState: [String] {
-    guard hasDynamicUser, node.target.systemdVersion.value >= Self.firstVersionWithoutExecutableState else {
-      return []
-    }
+    guard Hardening.forbidsExecutingState(of: service, on: node) else { return [] }
     let executable = unit.values("ExecPaths", in: "Service").flatMap { $0.split(separator: " ") }
     return service.state.map(\.hostPath.value).filter { directory in
       !executable.contains { $0.trimmingPrefix("-").hasPrefix(directory) }
