@@ -80,7 +80,8 @@ extension Symptoms {
     if line.isDenied, line.mentionsNearby(["bind", "listen"]), mentionsPrivilegedPort(line) {
       return diagnosis(lacking: "CAP_NET_BIND_SERVICE")
     }
-    guard line.isNotPermitted,
+    // Unlike the other calls, setpriority fails with EACCES.
+    guard line.isNotPermitted || line.isDenied && line.mentionsNearby(["setpriority", "niceness"]),
       let operation = Self.operations.first(where: { line.mentions($0.phrases) })
         ?? Self.operations.first(where: { line.mentionsNearby($0.phrases) })
     else { return nil }

@@ -1,6 +1,7 @@
 """The advice of `deploy` after a failed start, applied literally to real programs."""
 
 import re
+import subprocess
 
 import yaml
 from hosts import DEBIAN
@@ -49,6 +50,12 @@ CHANGE_OF_USER = "os.setgid(65534)\nos.setuid(65534)"
 
 def exception(key: str, value: str) -> dict:
     return {"except": {key: {"value": value, "reason": "a test: with `marks`, and \"quotes\""}}}
+
+
+def checked_call(function: str, arguments: str, name: str = "") -> str:
+    """Returns Python code that calls the C library, and exits as a C program would if that is not permitted."""
+    return (f"import ctypes\nif ctypes.CDLL(None, use_errno=True).{function}({arguments}) < 0 and ctypes.get_errno() == 1:\n"
+            f"    raise SystemExit('{name or function}: Operation not permitted')")
 
 
 class AdviceCase(SandboxCase):
@@ -180,3 +187,41 @@ class Privileges(AdviceCase):
 
     def test_a_program_that_demands_root_gets_it(self):
         self.assert_cured("strict", python_service("assert os.getuid() == 0, 'must be run as root'"), "user: root")
+
+    def test_calls_that_an_exception_removes_come_back(self):
+        for name, group, code in (("locks", "@memlock", checked_call("mlock", "ctypes.create_string_buffer(1), 1")),
+                                  ("limits", "setrlimit", checked_call("syscall", "160, 4, (ctypes.c_ulong * 2)(0, 0)", "setrlimit"))):
+            with self.subTest(group):
+                self.assert_cured(name, python_service(code, sandbox=exception("SystemCallFilter-", group)), "sandbox")
+
+    def test_a_program_that_drops_its_capabilities_needs_capset(self):
+        code = checked_call("capset", "(ctypes.c_uint32 * 2)(0x20080522, 0), (ctypes.c_uint32 * 6)()")
+        self.assert_cured("modest", python_service(code), "SystemCallFilter+: {value: capset,")
+
+
+class HostCapabilities(AdviceCase):
+    """These count only outside a user namespace, so the program that has failed in the lab gets them on this machine."""
+
+    def assert_granted(self, name: str, code: str) -> None:
+        output = self.fail_to_start(name, python_service(code, sandbox=APPLICATION))
+        keys = yaml.safe_load(advised_keys(output[output.rindex("help: "):]))
+        capability = keys["sandbox"]["except"]["AmbientCapabilities+"]["value"].lower().replace("cap_", "+")
+        if capability[1:] not in subprocess.check_output(["setpriv", "--dump"], text=True):
+            self.skipTest(f"root lacks {capability[1:]} on this machine")
+        for granted, status in ("-all", 1), (capability, 0):
+            command = ["setpriv", "--reuid=65534", f"--inh-caps={granted}", f"--ambient-caps={granted}", "/usr/bin/python3", "-c", code]
+            self.assertEqual(subprocess.run(command, cwd="/", check=False).returncode, status)
+
+    def test_a_higher_priority(self):
+        self.assert_granted("eager", "import os\nos.setpriority(os.PRIO_PROCESS, 0, -1)")
+
+    def test_locked_memory(self):
+        self.assert_granted("secretive", "import resource\nresource.setrlimit(resource.RLIMIT_MEMLOCK, (0, 0))\n" + checked_call("mlockall", "1"))
+
+    def test_a_higher_limit(self):
+        lower = "import resource\nresource.setrlimit(resource.RLIMIT_CORE, (0, 0))\n"
+        self.assert_granted("greedy", lower + checked_call("setrlimit", "4, (ctypes.c_ulong * 2)(1, 1)"))
+
+    def test_the_clock(self):
+        # ADJ_TICK with a tick of zero leaves the clock alone: a caller that may set it gets EINVAL.
+        self.assert_granted("timely", checked_call("adjtimex", "(ctypes.c_uint32 * 128)(0x4000)"))
