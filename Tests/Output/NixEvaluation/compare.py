@@ -266,8 +266,10 @@ def first_boot(evaluated, folder, say):
         is_step = re.search(r"^ExecStart=\S*/imagegen-install ", unit["text"], re.MULTILINE)
         if is_step and not re.search(r'^Environment="PATH=[^"]*-curl[^/"]*/bin[:"]', unit["text"], re.MULTILINE):
             say(f"{name} has no curl in its PATH")
-        if name in os.listdir(units) and bool(is_step) != ("X-RestartIfChanged=false" in unit["text"]):
-            say(f"a switch {'restarts' if is_step else 'does not restart'} {name}")
+        # A restarted watch would forget that its service waits for a mount.
+        must_stay = bool(is_step) or name == "imagegen-mounts@.service"
+        if name in os.listdir(units) and must_stay != ("X-RestartIfChanged=false" in unit["text"]):
+            say(f"a switch {'restarts' if must_stay else 'does not restart'} {name}")
     if evaluated["etc"].get("imagegen/first-boot.json") != open(f"{folder}/files/etc/imagegen/first-boot.json").read():
         say("NixOS has another first-boot.json")
 
