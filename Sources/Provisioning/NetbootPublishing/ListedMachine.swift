@@ -30,6 +30,7 @@ public struct ListedMachine: Sendable {
   }
 
   private var mac: String { (seen?.mac ?? machine?.cards.first?.mac).map { "\($0)" } ?? "-" }
+  private var address: String? { seen?.address.map { "\($0)" } }
   private var state: String { machine?.state.rawValue ?? "unknown" }
   private var fits: Bool? { machine == nil ? nil : seen?.fits }
   private var lastSeen: String? { seen.map { Timestamp(secondsSince1970: $0.lastHeard).text } }
@@ -46,12 +47,14 @@ public struct ListedMachine: Sendable {
     machine?.order == nil ? nil : seen?.leftAt.map { Timestamp(secondsSince1970: $0).text }
   }
 
-  public static let columns = ["MACHINE", "MAC", "STATE", "LAST SEEN", "FITS", "ARMED SINCE", "AGE"]
+  public static let columns = [
+    "MACHINE", "MAC", "STATE", "LAST SEEN", "FITS", "ARMED SINCE", "AGE", "ADDRESS",
+  ]
 
   public var row: [String] {
     [
       machine?.identity, mac, state, lastSeen, fits.map { $0 ? "yes" : "no" }, armedSince,
-      age.map(Self.rounded),
+      age.map(Self.rounded), address,
     ].map { $0 ?? "-" }
   }
 
@@ -87,6 +90,9 @@ public struct ListedMachine: Sendable {
         "\(name): it restarted to install at \(leftAt) and has not returned; "
           + "if it has started from its disk, let it boot from the network again")
     }
+    lines += (seen?.conflicts ?? []).map {
+      "\(name): another host answers for \($0), so the boot image has not taken it; free or change that address, and restart the machine"
+    }
     lines += (seen?.undriven(missedBy: machine) ?? []).map {
       "\(name): the image lacks a driver or file for \($0)"
     }
@@ -109,6 +115,7 @@ public struct ListedMachine: Sendable {
     }
     return .object([
       "name": machine.map { .string($0.identity) }, "mac": .string(mac), "state": .string(state),
+      "address": address.map(JSONValue.string),
       "installed": machine.map { .bool($0.history.isInstalled) },
       "lastSeen": lastSeen.map(JSONValue.string), "fits": fits.map(JSONValue.bool),
       "reason": seen?.reason.map(JSONValue.string), "armedSince": armedSince.map(JSONValue.string),

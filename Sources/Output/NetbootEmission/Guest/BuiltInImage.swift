@@ -34,11 +34,13 @@ public enum BuiltInImage {
   /// Programs of ours in `/sbin`, by name.
   static let programs: [(name: String, text: String)] =
     DiskGuard.programs + [
+      ("imagegen-addresses", Resource.imagegenAddresses),
       ("imagegen-ask", Resource.imagegenAsk),
       ("imagegen-claim", Resource.imagegenClaim),
       ("imagegen-installed", Resource.imagegenInstalled),
       ("imagegen-links", Resource.imagegenLinks),
       ("imagegen-network", Resource.imagegenNetwork),
+      ("imagegen-ready", Resource.imagegenReady),
       ("imagegen-report", Resource.imagegenReport),
       ("imagegen-say", Resource.imagegenSay),
       ("imagegen-tell", Resource.imagegenTell),

@@ -9,7 +9,7 @@ public struct Sighting: Hashable, Sendable {
 
   private static let keys = [
     "time", "fit", "reason", "stage", "product", "uuid", "serial", "memory", "firmware", "disks", "links",
-    "undriven", "key", "removable", "left", "waiting",
+    "undriven", "key", "removable", "left", "waiting", "address", "conflicts",
   ]
   /// Those that may have commands for the operator.
   private static let sentences: Set<String> = ["reason", "stage"]
@@ -34,6 +34,10 @@ public struct Sighting: Hashable, Sendable {
   /// That of its firmware, which the label on its chassis shows.
   public var serial: String? { facts["serial"] }
   public var memory: Int? { facts["memory"].flatMap { Int($0) } }
+  /// The address that its boot image has: one of the profile's if it could take one, and else its lease.
+  public var address: IPAddress? { facts["address"].flatMap(IPAddress.init) }
+  /// The addresses of its profile that another host has answered for.
+  public var conflicts: [IPAddress] { list("conflicts").compactMap { IPAddress(String($0)) } }
   /// The fingerprint of its SSH host key.
   public var hostKey: String? { facts["key"] }
   /// `network:14e4:168e`, `firmware:FILE`.

@@ -46,4 +46,5 @@ imagegen-report
 while read -r _ name path; do
   [ -e "$path" ] || { mkdir -p "${path%/*}" && ln -s "/dev/$name" "$path"; }
 done < /run/imagegen/matched
+imagegen-ready &
 exec /bin/busybox init

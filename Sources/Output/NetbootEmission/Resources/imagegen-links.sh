@@ -1,8 +1,8 @@
 #!/bin/sh
-# imagegen-links form|undo|address|list WORD: gives the machine the interfaces of its profile. Written by imagegen.
+# imagegen-links form|undo|address|route|list WORD: gives the machine the interfaces of its profile. Written by imagegen.
 # form: cards, bonds, VLANs and bridges; fails while a card is missing. undo: the cards alone again.
-# address: the addresses, routes and name servers that the profile states. list: the interfaces with such a line.
-# Each can be repeated.
+# address: the addresses, routes and name servers that the profile states. route: the last two alone.
+# list: the interfaces with such a line. Each can be repeated.
 plan=${IMAGEGEN_LINKS:-/etc/imagegen/links}
 net=/sys/class/net
 [ -r "$plan" ] || exit 0
@@ -72,17 +72,17 @@ case $1 in
     done < "$plan"
     for interface in $("$0" list card); do [ ! -e "$net/$interface" ] || ip link set "$interface" up; done
     ;;
-  address)
+  address | route)
     while read -r word interface rest; do
       [ -e "$net/$interface" ] || continue
       case $word in
-        address) ip addr replace "$rest" dev "$interface" || status=1 ;;
+        address) [ "$1" = route ] || ip addr replace "$rest" dev "$interface" || status=1 ;;
         route) route "$interface" $rest || status=1 ;;
       esac
     done < "$plan"
     sed -n 's/^dns [^ ]*/nameserver/p' "$plan" > "${IMAGEGEN_RESOLVER:-/etc/resolv.conf}"
     ;;
   list) sed -n "s/^$2 \([^ ]*\).*/\1/p" "$plan" ;;
-  *) echo "usage: imagegen-links form|undo|address|list WORD" >&2; exit 2 ;;
+  *) echo "usage: imagegen-links form|undo|address|route|list WORD" >&2; exit 2 ;;
 esac
 exit $status

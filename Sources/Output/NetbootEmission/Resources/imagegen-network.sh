@@ -11,21 +11,31 @@ all_cards() { for card in "$net"/*; do [ ! -e "$card/device" ] || echo "${card##
 # udhcpc stays, to renew the lease.
 lease() { udhcpc -C -V imagegen -t 5 -T 2 -x "hostname:$(hostname)" -s /etc/imagegen/lease -i "$@" > /dev/null 2>&1; }
 
+# The operator connects to the profile's addresses, which another DHCP server does not know.
+add_addresses() {
+  imagegen-order > /dev/null && was_reached=yes || was_reached=
+  imagegen-addresses > $run/added
+  if [ -s $run/added ] && [ -n "$was_reached" ] && ! imagegen-order > /dev/null; then
+    imagegen-say "IMAGEGEN-NETWORK not taking the addresses of the profile: they lose the route to the boot server"
+    while read -r address interface; do ip addr del "$address" dev "$interface"; done < $run/added
+  fi
+}
+
 # ask INTERFACE…: ends the script with the first lease.
 ask() {
   for interface; do
     [ ! -e "$net/$interface/master" ] && [ "$(cat "$net/$interface/carrier" 2> /dev/null)" = 1 ] || continue
     lease "$interface" -n || continue
     cat "$net/$interface/address" > $run/mac
+    [ "$server" = none ] || add_addresses
     exit 0
   done
 }
 
-# finish [-4|-6]: ends the script with the addresses that there are.
+# finish: ends the script with the addresses that there are.
 finish() {
   card=$({ own_cards; all_cards; } | head -n 1)
   cat "$net/$card/bonding_slave/perm_hwaddr" 2> /dev/null > $run/mac || cat "$net/$card/address" > $run/mac
-  ip "$@" -o addr show scope global | sed -n '1s/.* inet6* \([^ /]*\).*/\1/p' > $run/address
   exit 0
 }
 
@@ -64,8 +74,9 @@ while [ "$(uptime)" -lt $((start + 600)) ]; do
     fi
   elif [ -n "$server" ]; then
     echo "$server" > $run/server
-    imagegen-links address
-    if imagegen-order > /dev/null; then finish $family; fi
+    imagegen-addresses > /dev/null
+    imagegen-links route
+    if imagegen-order > /dev/null; then finish; fi
     for interface in $(imagegen-links list address); do ip -4 addr flush dev "$interface" 2> /dev/null; done
   fi
   if [ $family = -4 ]; then

@@ -6,7 +6,6 @@ ip addr replace "$ip/$mask" dev "$interface"
 for gateway in $router; do ip route replace default via "$gateway"; break; done
 : > /etc/resolv.conf
 for server in $dns; do echo "nameserver $server" >> /etc/resolv.conf; done
-echo "$ip" > /run/imagegen/address
 # Who gave the boot files takes reports: the command line names it where addresses are somebody else's, or else it is
 # DHCP's next server, or the DHCP server itself.
 case $siaddr in "" | 0.0.0.0) siaddr=$serverid ;; esac
