@@ -282,7 +282,7 @@ let package = Package(
     module("Output/ScriptProbes", ["Encodings", "FleetModel"], resources: true),
 
     // Netboot: booting from the network
-    module("Netboot/NetbootCheck", ["Diagnostics"]),
+    module("Netboot/NetbootCheck", ["Diagnostics", "FleetModel"]),
     module(
       "Netboot/BootRoots",
       [

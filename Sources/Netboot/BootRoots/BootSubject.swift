@@ -24,6 +24,7 @@ public struct BootSubject: Sendable {
     // What was wiped and installed is in the command line, and decides nothing else about a boot.
     own.machines = [machine.withoutHistory]
     (own.machines[0].groups, own.machines[0].guardsGroups) = ([], false)
+    own.machines[0].wiring = nil
     let addresses = machine.cards.compactMap(\.address)
     let subnets: [BootSubnet] = plan.subnets.filter { addresses.contains(where: $0.block.contains) }
     let fleet: Name? = subnets.first { $0.fleet == machine.fleet }?.fleet
@@ -31,6 +32,8 @@ public struct BootSubject: Sendable {
     for index in own.subnets.indices { own.subnets[index].fleet = nil }
     own.loaders = plan.loaders
     own.server = plan.server
+    own.httpPort = plan.httpPort
+    own.interfaces = plan.interfaces
     let texts = BootTree.testedTexts(of: own)
     let document = JSONValue.object([
       "firmware": .string(firmware), "plan": own.json,

@@ -4,7 +4,10 @@ internal import NetbootEmission
 
 /// The `manifest.json` of a generation.
 struct RootManifest {
-  static let version: Int = 2
+  private static let latestVersion: Int = 3
+
+  /// Returns the oldest format that holds a plan, so that 0.5.0 can still read all plans that it would serve correctly.
+  static func version(for plan: BootPlan) -> Int { plan.hasSiteSettings ? latestVersion : 2 }
 
   let json: JSONValue
   private(set) var plan: BootPlan
@@ -15,7 +18,7 @@ struct RootManifest {
   init?(of number: Int, in root: String) throws(HostError) {
     guard let bytes = try BootRoot.read("manifest.json", of: number, in: root),
       let json = try? JSONReader.parse(bytes, limits: JSONLimits(bytes: 256 << 20, depth: 64)),
-      (1...Self.version).contains(json["version"]?.number ?? 0),
+      (1...Self.latestVersion).contains(json["version"]?.number ?? 0),
       let plan = json["plan"].flatMap(BootPlan.init(json:))
     else { return nil }
     (self.json, self.plan) = (json, plan)

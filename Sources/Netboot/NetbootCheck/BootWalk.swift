@@ -1,3 +1,5 @@
+public import FleetModel
+
 /// How a machine's firmware boots from the network.
 public enum Firmware: String, CaseIterable, Sendable {
   /// PXE with BIOS.
@@ -17,6 +19,11 @@ public enum Firmware: String, CaseIterable, Sendable {
     }
   }
 
+  /// Returns the code that it sends in option 93 on a processor, or `nil` if that has no such firmware.
+  func clientArchitecture(on processor: Architecture) -> Int? {
+    processor == .x86_64 ? architecture : self == .uefi ? 11 : self == .uefiHTTP ? 19 : nil
+  }
+
   var platform: String { self == .bios || self == .ipxe ? "pcbios" : "efi" }
 }
 
@@ -27,6 +34,8 @@ public struct BootServer: Sendable {
   let machines: [KnownMachine]
   /// The DHCP tags of each known card.
   let tags: [String: Set<String>]
+  /// The addresses that DHCP has for known cards.
+  let addresses: [String: String]
   /// Scripts that were read before, by their path.
   let scripts: [String: ChainScript]
 
@@ -36,7 +45,11 @@ public struct BootServer: Sendable {
   init(_ tree: PublishedTree, scripts: [String: ChainScript]) {
     self.tree = tree
     self.scripts = scripts
-    var dhcp = tree.texts["\(tree.generation)/dhcp/dnsmasq.conf"].map(DHCPConfiguration.init)
+    // With `--dhcp external`, the lines for the site's server say what a machine boots.
+    let directory = "\(tree.generation)/dhcp"
+    var dhcp = tree.texts[directory + "/dnsmasq.conf"].map {
+      DHCPConfiguration(tree.texts[directory + "/site-dnsmasq.conf"] ?? $0)
+    }
     for path in tree.names(below: "dhcp/opts.d", ending: "") {
       if let options = tree.texts[path] { dhcp?.add(options: options) }
     }
@@ -45,6 +58,10 @@ public struct BootServer: Sendable {
     tags = Dictionary(machines.flatMap { machine in machine.macs.map { ($0, machine.tags) } }) { first, _ in
       first
     }
+    let leases = machines.flatMap { machine in
+      machine.macs.compactMap { mac in machine.address.map { (mac, $0) } }
+    }
+    addresses = Dictionary(leases) { first, _ in first }
   }
 
   /// The card that a machine boots from, by its host name, its `FLEET-NODE` or the card's own address.
@@ -54,7 +71,7 @@ public struct BootServer: Sendable {
   }
 
   /// Host names of all machines, in order.
-  public var names: [String] { machines.map(\.name).sorted() }
+  public var names: [String] { Set(machines.map(\.name)).sorted() }
 }
 
 /// A boot from the network, played: DHCP, TFTP, HTTP, iPXE.
@@ -75,15 +92,22 @@ public struct BootWalk: Sendable {
   ///   - serial: The machine's serial number, as well.
   ///   - fails: Whether a fetch fails, by its number from 0 and its path; none unless said.
   public init(
-    _ server: BootServer, firmware: Firmware, mac: String, uuid: String = "", serial: String = "",
-    fails: (Int, String) -> Bool = { _, _ in false }
+    _ server: BootServer, firmware: Firmware, processor: Architecture = .x86_64, mac: String,
+    uuid: String = "", serial: String = "", fails: (Int, String) -> Bool = { _, _ in false }
   ) {
     var fetches: [ChainFetch] = []
     end = withoutActuallyEscaping(fails) { fails in
       Self.walk(
-        server, firmware, mac.lowercased(), ["uuid": uuid.lowercased(), "serial": serial], fails, &fetches)
+        server, firmware, on: processor, mac.lowercased(), ["uuid": uuid.lowercased(), "serial": serial],
+        fails, &fetches)
     }
     self.fetches = fetches
+  }
+
+  /// Makes the boot of a machine whose first request gets no answer.
+  public init(unansweredBecause reason: String) {
+    fetches = []
+    end = .stuck(reason)
   }
 
   /// Bytes that all fetches come to.
@@ -96,13 +120,14 @@ public struct BootWalk: Sendable {
   }
 
   private static func walk(
-    _ server: BootServer, _ firmware: Firmware, _ mac: String, _ numbers: [String: String],
+    _ server: BootServer, _ firmware: Firmware, on processor: Architecture, _ mac: String,
+    _ numbers: [String: String],
     _ fails: @escaping (Int, String) -> Bool, _ fetches: inout [ChainFetch]
   ) -> ChainEnd {
     guard server.tags[mac] != nil || server.dhcp?.answersUnknown != false else {
       return .stuck("DHCP has no entry for \(mac)")
     }
-    switch start(server, firmware, server.tags[mac] ?? [], fails, &fetches) {
+    switch start(server, firmware, on: processor, server.tags[mac] ?? [], fails, &fetches) {
     case .end(let end): return end
     case .script(let path, let network):
       var run = ScriptRun(
@@ -130,7 +155,9 @@ public struct BootWalk: Sendable {
   /// The script that a firmware comes to, and in which state; `nil` where it comes to none.
   static func firstScript(_ server: BootServer, _ firmware: Firmware) -> String? {
     var fetches: [ChainFetch] = []
-    guard case .script(let path, let network) = start(server, firmware, [], { _, _ in false }, &fetches)
+    guard
+      case .script(let path, let network) = start(
+        server, firmware, on: .x86_64, [], { _, _ in false }, &fetches)
     else {
       return nil
     }
@@ -138,10 +165,14 @@ public struct BootWalk: Sendable {
   }
 
   private static func start(
-    _ server: BootServer, _ firmware: Firmware, _ tags: Set<String>, _ fails: (Int, String) -> Bool,
+    _ server: BootServer, _ firmware: Firmware, on processor: Architecture, _ tags: Set<String>,
+    _ fails: (Int, String) -> Bool,
     _ fetches: inout [ChainFetch]
   ) -> Start {
     guard let dhcp = server.dhcp else { return .end(.stuck("dnsmasq.conf is missing")) }
+    guard let architecture = firmware.clientArchitecture(on: processor) else {
+      return .end(.stuck("an \(processor.rawValue) machine has only UEFI"))
+    }
     let tree = server.tree
     func fetch(_ path: String, isHTTP: Bool) -> Bool {
       let size = fails(fetches.count, path) ? nil : tree.size(of: path)
@@ -154,7 +185,7 @@ public struct BootWalk: Sendable {
         ? .script(entry, ScriptRun.Network()) : .end(.stuck("\(entry) does not exist"))
     }
     var client = DHCPConfiguration.Client(
-      architecture: firmware.architecture, isIPXE: firmware == .ipxe, tags: tags)
+      architecture: architecture, isIPXE: firmware == .ipxe, tags: tags)
     while true {
       guard let boot = dhcp.boot(for: client) else {
         let isMute = dhcp.isProxy && firmware == .uefiHTTP
@@ -189,7 +220,7 @@ public struct BootWalk: Sendable {
         guard !client.isIPXE else { return .end(.stuck("iPXE loads \(name) again and again")) }
         client.isIPXE = true
         // Whatever fetched it, iPXE for UEFI asks as UEFI by PXE.
-        if firmware == .uefiHTTP { client.architecture = 7 }
+        if firmware == .uefiHTTP { client.architecture = Firmware.uefi.clientArchitecture(on: processor) }
         continue
       }
       return .script(path, ScriptRun.Network())

@@ -71,7 +71,9 @@ public enum ChainLint {
             ))
         }
         var scripts = [tree.script(of: mac)]
-        if machine.tags.contains("grub") { scripts.append("\(tree.generation)/tftp/grub/mac/\(mac).cfg") }
+        if !machine.tags.isDisjoint(with: ["grub", "imagegen-grub"]) {
+          scripts.append("\(tree.generation)/tftp/grub/mac/\(mac).cfg")
+        }
         for script in scripts where tree.texts[script] == nil && !tree.unread.contains(script) {
           report.add(
             Diagnostic(

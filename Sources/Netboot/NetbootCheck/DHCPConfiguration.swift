@@ -28,19 +28,22 @@ struct DHCPConfiguration: Sendable {
   private(set) var boots: [Boot] = []
   /// Tags of single machines, by the addresses of their cards.
   private(set) var machines: [String: Set<String>] = [:]
-  /// Whether another server gives the addresses.
-  private(set) var isProxy = false
-  /// Whether machines without an entry get an answer.
-  private(set) var answersUnknown = false
+  private(set) var ranges: [DHCPRange] = []
+  /// A client that matches all of these gets no answer.
+  private(set) var ignoredTags: [String] = []
   /// Tags whose clients get HTTPClient sent back.
   private(set) var echoed: Set<String> = []
 
   /// Whether it serves nothing, as the menu of another server chains to the first script.
   let isOff: Bool
 
+  /// Whether another server gives the addresses.
+  var isProxy: Bool { ranges.contains { $0.kind == .proxy } }
+  /// Whether machines without an entry get an answer.
+  var answersUnknown: Bool { isOff || ignoredTags.contains("!booting") }
+
   init(_ file: PublishedTree.Text) {
     isOff = file.text.pieces(at: "\n").filter { !$0.hasPrefix("#") } == ["port=0"]
-    answersUnknown = isOff
     for (line, span) in file.lines {
       let parts = line.split(separator: "=", maxSplits: 1).map(String.init)
       guard parts.count == 2 else { continue }
@@ -66,8 +69,11 @@ struct DHCPConfiguration: Sendable {
           architectures.append((nil, code, span))
           boots.append(Boot(tags: tags, name: name, span: span, architecture: code))
         }
-      case "dhcp-ignore": answersUnknown = tags.count > 1
-      case "dhcp-range": if words.dropFirst().first == "proxy" { isProxy = true }
+      case "dhcp-ignore": ignoredTags = tags
+      case "dhcp-range":
+        if let range = DHCPRange(words: set == nil ? words : Array(words.dropFirst())) {
+          ranges.append(range)
+        }
       case "dhcp-option-force": if words.suffix(2) == ["60", "HTTPClient"] { echoed.formUnion(tags) }
       default: break
       }
@@ -99,11 +105,13 @@ struct DHCPConfiguration: Sendable {
   func boot(for client: Client) -> Boot? {
     let own = tags(of: client)
     return boots.last { boot in
-      (boot.architecture ?? client.architecture) == client.architecture
-        && boot.tags.allSatisfy {
-          $0.hasPrefix("!") ? !own.contains(String($0.dropFirst())) : own.contains($0)
-        }
+      (boot.architecture ?? client.architecture) == client.architecture && Self.matches(own, all: boot.tags)
     }
+  }
+
+  /// Returns whether a client's tags meet every condition, of which one with `!` asks for a tag's absence.
+  static func matches(_ tags: Set<String>, all conditions: [String]) -> Bool {
+    conditions.allSatisfy { $0.hasPrefix("!") ? !tags.contains(String($0.dropFirst())) : tags.contains($0) }
   }
 }
 

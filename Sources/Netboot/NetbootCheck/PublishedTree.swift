@@ -98,16 +98,20 @@ public struct PublishedTree: Sendable {
 enum ChainAddress {
   /// The boot server as iPXE knows it: by the answer of DHCP, or of a proxy beside another server.
   static let settings = ["next-server", "proxydhcp/dhcp-server"]
-  static let servers = settings.map { "http://${\($0)}/" }
+  private static let servers = settings.map { "http://${\($0)}" }
+
+  /// Returns whether a URI leads to the boot server that DHCP has named, on any port.
+  static func namesBootServer(_ uri: String) -> Bool {
+    servers.contains { uri.hasPrefix($0 + "/") || uri.hasPrefix($0 + ":") }
+  }
 
   /// The path below the root that a URI means, in a script that was fetched from `base`; `nil` where it leaves the
   /// server.
   static func path(_ uri: String, from base: String) -> String? {
-    if let server = servers.first(where: uri.hasPrefix) {
-      return plain(String(uri.dropFirst(server.utf8.count)), from: "")
-    }
     if uri.hasPrefix("http://") {
-      guard let slash = uri.dropFirst(7).firstIndex(of: "/") else { return nil }
+      // The name of a setting may have a slash.
+      let hostStart = servers.first(where: uri.hasPrefix)?.utf8.count ?? 7
+      guard let slash = uri.dropFirst(hostStart).firstIndex(of: "/") else { return nil }
       return plain(String(uri[uri.index(after: slash)...]), from: "")
     }
     if uri.range(ofASCII: "://") != nil { return nil }

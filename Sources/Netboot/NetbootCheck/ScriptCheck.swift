@@ -118,7 +118,7 @@ struct ScriptCheck {
     guard let uri = rest.first else { return }
     let isFirst = script.path.range(ofASCII: "/tftp/") != nil
     let isWhole = uri.range(ofASCII: "://") != nil
-    if isWhole, !(isFirst && ChainAddress.servers.contains(where: uri.hasPrefix)) {
+    if isWhole, !(isFirst && ChainAddress.namesBootServer(uri)) {
       add(ChainRules.absolute, "\(uri) names a server", line.span, "use a path relative to this script")
     }
     if uri.pieces(at: ":").last.map({ $0.dropFirst(2).range(ofASCII: "//") != nil }) == true

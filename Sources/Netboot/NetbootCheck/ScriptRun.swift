@@ -171,7 +171,8 @@ struct ScriptRun {
     obstacle =
       !network.isOpen
       ? "fetches before it opens the network card"
-      : uri.hasPrefix("http:///") ? "fetches before DHCP has named the server" : nil
+      : uri.hasPrefix("http:///") || uri.hasPrefix("http://:")
+        ? "fetches before DHCP has named the server" : nil
     guard obstacle == nil, let path = ChainAddress.path(uri, from: base) else { return nil }
     let size = fails(fetches.count, path) ? nil : tree.size(of: path)
     fetches.append(ChainFetch(scheme: "http", path: path, bytes: size))

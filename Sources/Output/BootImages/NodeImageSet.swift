@@ -87,7 +87,7 @@ public struct NodeImageSet: Sendable {
     }
     guard !report.hasErrors, let image = try image(choice, for: awaited.map(\.node)) else { return }
     discoveryImage = DiscoveryImage(kernel: image.kernel, base: image.initrds[0].file)
-    try addLoaders(options.ipxe)
+    try addLoaders(options.ipxe, for: awaited)
   }
 
   /// How a node boots from the network, as `prove` calls it.
@@ -113,7 +113,7 @@ public struct NodeImageSet: Sendable {
       report.merge(ImageFitness.report(on: placed.node, needing: image.memory, for: "the boot image"))
     }
     guard !report.hasErrors else { return nil }
-    if options.includesLoaders { try addLoaders(options.ipxe) }
+    if options.includesLoaders { try addLoaders(options.ipxe, for: nodes) }
     if options.usesGRUB {
       for (name, bytes) in try SignedChain.loaders() { loaders[name] = put(name, bytes) }
     }
@@ -249,13 +249,17 @@ public struct NodeImageSet: Sendable {
   }
 
   /// iPXE as the firmware loads it; which there are decides what DHCP offers.
-  private mutating func addLoaders(_ folder: String) throws(CommandFailure) {
-    let names = [
+  private mutating func addLoaders(_ folder: String, for nodes: [PlacedNode]) throws(CommandFailure) {
+    var names = [
       ("undionly.kpxe", "undionly.kpxe"), ("snponly-x86_64.efi", "snponly.efi"),
       // The package in nixpkgs has no snponly.efi.
       ("snponly-x86_64.efi", "snp.efi"), ("snponly-x86_64.efi", "ipxe.efi"),
       ("snponly-arm64.efi", "snponly-arm64.efi"),
     ]
+    // This is Debian's name. A further loader makes every boot test outdated, so it is taken only when it is needed.
+    if nodes.contains(where: { $0.node.target.architecture.value == .aarch64 }) {
+      names.append(("snponly-arm64.efi", "ipxe-arm64.efi"))
+    }
     do throws(HostError) {
       for (name, file) in names where loaders[name] == nil {
         guard try HostFile.status(folder + "/" + file) != nil else { continue }

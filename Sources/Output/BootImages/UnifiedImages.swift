@@ -10,7 +10,7 @@ extension NodeImageSet {
   ) throws(HostError) -> [BootMachine.Unified] {
     var images: [BootMachine.Unified] = []
     for order in order == nil ? [nil] : [nil, order] {
-      let line = (machine.words + (order?.words ?? [])).joined(separator: " ")
+      let line = (machine.wordsWithoutOrder + (order?.words ?? [])).joined(separator: " ")
       let source = maker.source(machine, line)
       if let same = published.first(where: { $0.source == source }), try isStored(same.file) {
         images.append(same)

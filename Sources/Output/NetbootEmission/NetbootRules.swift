@@ -183,9 +183,10 @@ public enum NetbootRules {
     ignoreWhen: "You have built an installer of your own that has the node's network and firmware.")
 
   /// All of them, in order of code.
-  public static let all = [
-    noAddress, commandLineLength, commandLineWord, reservedWord, diskSerial, driverMissing, initMissing,
-    architecture, imageNotWhole, signedChain, noBootAddress, firmwareMissing, memory,
-    taggedBoot, installRefused, installFailed, imageRemoved, outdatedImage, otherInstaller,
-  ]
+  public static let all =
+    [
+      noAddress, commandLineLength, commandLineWord, reservedWord, diskSerial, driverMissing, initMissing,
+      architecture, imageNotWhole, signedChain, noBootAddress, firmwareMissing, memory,
+      taggedBoot, installRefused, installFailed, imageRemoved, outdatedImage, otherInstaller,
+    ] + SiteRules.all
 }

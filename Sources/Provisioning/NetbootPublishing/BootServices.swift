@@ -10,10 +10,9 @@ struct BootServices {
   /// Absolute.
   let root: String
   let secrets: String
-  /// The address at which machines reach this server, if the root knows it.
-  let server: String?
-  let hasDHCP: Bool
+  let plan: BootPlan
 
+  private var hasDHCP: Bool { plan.dhcp != .off }
   private var directory: String { root + "/state/systemd" }
   private static let dhcpUnit: String = "imagegen-boot-dhcp.service"
   private static let log: String = "/var/log/imagegen-boot/reports.log"
@@ -35,6 +34,7 @@ struct BootServices {
     let command: String = "sudo sh " + shellWord(directory + "/boot-server")
     let script: String =
       "root=\(shellWord(root)) program=\(shellWord(program)) self=\(shellWord(command))\n"
+      + "http_port=\(plan.httpPort) former_ports='\(plan.httpPorts.dropFirst().map(String.init).joined(separator: " "))'\n"
       + Resource.bootServer
     try HostFile.makeDirectories(directory, mode: 0o755)
     if !hasDHCP { try HostFile.removeTree(directory + "/" + Self.dhcpUnit) }
@@ -101,8 +101,7 @@ struct BootServices {
   /// SIGHUP reads the machines again but not the configuration, so a reload ends dnsmasq if that has changed.
   private var dhcp: String {
     let (published, used) = (root + "/current/dhcp/dnsmasq.conf", "/run/imagegen-boot-dhcp/dnsmasq.conf")
-    let address: [String] =
-      server.flatMap(IPAddress.init).flatMap { $0.width == 32 ? ["--listen-address=\($0)"] : nil } ?? []
+    let addresses = plan.listeningAddresses.map { "--listen-address=\($0)" }
     let words: [String] = [
       "/usr/sbin/dnsmasq", "--keep-in-foreground", "--conf-file=" + used, "--bind-dynamic", "--pid-file=",
       "--log-facility=-", "--dhcp-leasefile=/var/lib/imagegen-boot-dhcp/leases",
@@ -116,7 +115,7 @@ struct BootServices {
       service: """
         Type=exec
         ExecStartPre=\(UnitQuoting.execLine(["/bin/cp", published, used]))
-        ExecStart=\(UnitQuoting.execLine(words + address))
+        ExecStart=\(UnitQuoting.execLine(words + addresses))
         ExecReload=\(UnitQuoting.execLine(reload))
         DynamicUser=yes
         RuntimeDirectory=imagegen-boot-dhcp
@@ -228,4 +227,9 @@ struct BootServices {
 
     """
   }
+}
+
+extension BootPlan {
+  /// The settings that the boot server's units and their script depend on.
+  var unitSettings: (DHCPMode, [IPAddress], [Int]) { (dhcp, listeningAddresses, httpPorts) }
 }

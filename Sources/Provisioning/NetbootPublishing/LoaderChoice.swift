@@ -68,8 +68,10 @@ struct LoaderChoice {
       if let nonce = order?.nonce, let system = edition.installers[nonce] { order?.system = system }
       // The root leaves an armed machine as it is for a key that only publishes.
       order = view.rights.onlyPublishes ? nil : edition.orders[machine.identity]?.order ?? order
+      var reporting = machine
+      reporting.reportsTo = plan.reportAddress(for: machine.wiring)
       edition.machines[index].unified = try images.makeUnifiedImages(
-        for: machine, order: order, reusing: record?.unified ?? [], with: maker)
+        for: reporting, order: order, reusing: record?.unified ?? [], with: maker)
       if record?.bootsByGRUB == true, request.isArming || !request.isUnified {
         edition.machines[index].bootsByGRUB = true
       }

@@ -27,6 +27,7 @@ public struct Publication: Sendable {
   public private(set) var outdatedImages: Report = .init()
   private let request: PublishRequest
   private let selected: PublishedNodes
+  private let site: SiteChoice
 
   public nonisolated(nonsending) init(_ request: PublishRequest, to location: RootLocation)
     async throws(CommandFailure)
@@ -38,6 +39,7 @@ public struct Publication: Sendable {
     if !view.keepsLoaders, !keepsImages { view = try await root.look(.plan) }
     let lead: Int = location.host == nil ? 0 : view.now - HostClock.secondsSince1970
     let loaders = try LoaderChoice(for: request, in: view)
+    site = try SiteChoice(for: request, in: view)
     // `--discover none` has to work while some machines are still missing.
     let discovers: Bool = !request.isArming && !((request.discovery ?? []) + view.plan.discovery).isEmpty
     selected =
@@ -75,6 +77,9 @@ public struct Publication: Sendable {
     if request.signsPublishedImages, edition.machines.allSatisfy(\.unified.isEmpty) {
       notes.append("--sign-key has no effect without --uki: none of these nodes boots a unified image")
     }
+    let siteCheck = SiteCheck(plan: draft.plan, serverCards: view.serverCards, files: images.files)
+    report.merge(siteCheck.report(on: selected.nodes.map(\.node), in: edition))
+    notes += site.adaptToOldServer(&edition, mode: draft.plan.dhcp)
     count = edition.machines.count
     isRefused = !request.isTrial && !armed.isEmpty && !request.confirm(armed)
     guard !isRefused, awaits || count > 0 else { return }
@@ -178,6 +183,7 @@ public struct Publication: Sendable {
   private func unarmed(_ images: NodeImageSet, over view: RootView) -> Edition {
     var edition: Edition = images.edition
     (edition.server, edition.dhcp, edition.discovery) = (request.server, request.dhcp, request.discovery)
+    (edition.httpPort, edition.interfaces) = (site.httpPort, site.interfaces)
     (edition.wholeFleets, edition.isEverything) = (selected.wholeFleets.sorted(), request.nodes.isEmpty)
     (edition.isTrial, edition.proofs) = (request.isTrial, request.requiresProof ? images.firmware : [])
     edition.resetsLoaders = request.resetsLoaders

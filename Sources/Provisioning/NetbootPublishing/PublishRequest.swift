@@ -30,6 +30,10 @@ public struct PublishRequest: Sendable {
   public var server: String?
   /// `nil` keeps what was.
   public var dhcp: DHCPMode?
+  /// The web server's port; `nil` keeps the former one.
+  public var httpPort: Int?
+  /// The names or addresses of further cards on which DHCP answers; `nil` keeps the former ones.
+  public var interfaces: [String]?
   /// Whether unified kernel images are made.
   public var isUnified = false
   /// Signs unified kernel images for Secure Boot.

@@ -1,9 +1,11 @@
 internal import BootRoots
 public import Diagnostics
+internal import Host
 internal import NetbootCheck
 
 /// A boot server's root as it serves now, for whoever checks it or plays its boots.
 public struct RootCheck {
+  private let path: String
   private let tree: PublishedTree
   /// The names of all texts.
   public let registry: SourceRegistry
@@ -24,6 +26,7 @@ public struct RootCheck {
     var registry = SourceRegistry()
     tree = try RootReading.read(path, &registry)
     self.registry = registry
+    self.path = path
   }
 
   /// Every finding about the generation that serves.
@@ -35,6 +38,9 @@ public struct RootCheck {
   public var names: [String] { BootServer(tree).names }
 
   public func simulate(_ request: SimulatedBoot.Request) throws(CommandFailure) -> SimulatedBoot {
-    try SimulatedBoot(request, from: BootServer(tree))
+    let root: ServedRoot
+    do throws(HostError) { root = try ServedRoot(path) } catch { throw .environment(error) }
+    let coverage = DHCPCoverage(of: BootServer(tree), plan: root.plan, serverCards: try? ServerCard.all())
+    return try SimulatedBoot(request, coverage: coverage)
   }
 }

@@ -1,6 +1,8 @@
 internal import Diagnostics
 public import Encodings
+internal import FleetModel
 internal import NetbootCheck
+internal import NetbootEmission
 
 /// What a simulated network boot comes to: what the machine fetches, and how long so many of them need for it.
 public struct SimulatedBoot {
@@ -22,7 +24,8 @@ public struct SimulatedBoot {
   let walk: BootWalk
   let milliseconds: Int
 
-  init(_ request: Request, from server: BootServer) throws(CommandFailure) {
+  init(_ request: Request, coverage: DHCPCoverage) throws(CommandFailure) {
+    let server = coverage.server
     guard let mac = server.mac(of: request.node.split(separator: "/").joined(separator: "-")) else {
       throw CommandFailure(
         status: .findings, message: "node \(request.node) is not published in this PXE directory",
@@ -30,7 +33,17 @@ public struct SimulatedBoot {
     }
     self.request = request
     firmware = request.firmware.flatMap(Firmware.init) ?? .uefi
-    walk = BootWalk(server, firmware: firmware, mac: mac, uuid: request.uuid, serial: request.serial)
+    let machine = coverage.plan.machines.first { $0.cards.contains { $0.mac.description == mac } }
+    let namesCard = request.node.lowercased() == mac
+    let connections = (machine?.wiring?.connections ?? []).filter { !namesCard || $0.mac.description == mac }
+    let attempt = coverage.decisiveAttempt(among: connections)
+    if let problem = attempt?.problem {
+      walk = BootWalk(unansweredBecause: problem.reason)
+    } else {
+      walk = BootWalk(
+        server, firmware: firmware, processor: machine?.wiring?.architecture ?? .x86_64,
+        mac: attempt?.connection.mac.description ?? mac, uuid: request.uuid, serial: request.serial)
+    }
     milliseconds = walk.milliseconds(
       machines: request.machines, bitsPerSecond: request.megabitsPerSecond * 1_000_000)
   }

@@ -36,7 +36,8 @@ extension ToolTable {
       "ipxe", .one("DIR"), standard: "/usr/lib/ipxe", help: "directory with undionly.kpxe and snponly.efi"),
     OptionSpec(
       "server", .one("HOST"),
-      help: "boot server address, for UEFI HTTP boot and --dhcp proxy or none; remembered until changed"),
+      help:
+        "boot server address; DHCP answers on its card, and machines report to it; remembered until changed"),
     OptionSpec(
       "grub",
       help: """
@@ -78,16 +79,23 @@ extension ToolTable {
         help: "private key that signs the UKI for Secure Boot; needs mode 0600"),
       OptionSpec("sign-cert", .one("FILE"), help: "certificate of that key, enrolled in the firmware"),
       OptionSpec(
-        "dhcp", .choice(["own", "proxy", "none"]),
+        "dhcp", .choice(["own", "proxy", "external", "none"]),
         help: """
-          own: this server assigns addresses; proxy: another DHCP server does; none: another server's menu \
-          chains to this one; remembered until changed, initially own
+          own: this server assigns addresses; proxy: another DHCP server does; external: that server also names \
+          the boot file; none: another server's menu chains to this one; remembered until changed, initially own
           """
       ),
       OptionSpec(
+        "interface", .many("NAME"),
+        help:
+          "a further card of the server on which DHCP answers, by name or address; remembered until `none`"),
+      OptionSpec(
+        "http-port", .one("PORT"),
+        help: "port of the web server, for every request and report; remembered until changed, initially 80"),
+      OptionSpec(
         "discover", .many("FIRST-LAST"),
         help:
-          "addresses for unknown machines, which then report their hardware; `any` beside another DHCP server; remembered until `none`"
+          "addresses for unknown machines, which then report their hardware; `any` with --dhcp proxy or none; remembered until `none`"
       ),
       OptionSpec("dry-run", help: "check everything, show what would be armed, and write nothing"),
       OptionSpec(

@@ -51,7 +51,7 @@ class Served:
         self.unknown = Boot(run_script(scripts / "unknown.ipxe").kind)
 
     def __getitem__(self, card):
-        if card not in self.leases and "dhcp-ignore=tag:!known\n" in self.dhcp:
+        if card not in self.leases and re.search(r"(?m)^dhcp-ignore=(?!.*booting)", self.dhcp):
             return Boot(SILENCE)
         return self.scripts.get(card, self.unknown)
 

@@ -101,6 +101,9 @@ class Fleet:
 
 
 class Office:
+    # Each command gets an empty network, unless the test has made one of its own.
+    isolation = (REPOSITORY / "Tests/Support/without-network",)
+
     def __init__(self, case, program=PROGRAM):
         self.path = pathlib.Path(case.enterContext(tempfile.TemporaryDirectory(prefix="imagegen-")))
         self.root, self.log, self.parts = self.path / "pxe", self.path / "access.log", self.path / "parts"
@@ -133,7 +136,7 @@ class Office:
         environment = {"PATH": f"{self.path}/bin:{os.environ['PATH']}:/usr/sbin", "HOME": str(self.path), "TZ": "UTC",
                        "LC_ALL": "C.UTF-8", "NO_COLOR": "1", "NO_FAKE_STAT": "1"}
         clock = ["faketime", "-m", "--exclude-monotonic", "-f", time.strftime("%F %T", time.gmtime(self.now))]
-        return subprocess.Popen([REPOSITORY / "Tests/Support/without-network", *clock, "sh", "-ec", line],
+        return subprocess.Popen([*self.isolation, *clock, "sh", "-ec", line],
                                 cwd=self.path / where, env=environment, stdin=stdin, stdout=subprocess.PIPE,
                                 stderr=subprocess.STDOUT, text=True, errors="replace")
 

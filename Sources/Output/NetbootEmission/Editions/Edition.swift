@@ -7,8 +7,10 @@ public struct Edition: Sendable {
   public var machines: [BootMachine] = []
   public var subnets: [BootSubnet] = []
   public var loaders: [String: StoredFile] = [:]
-  /// Each of these four stays as it is if it is `nil`.
+  /// Each of these six stays as it is if it is `nil`.
   public var server: String?
+  public var httpPort: Int?
+  public var interfaces: [IPAddress]?
   public var dhcp: DHCPMode?
   public var discovery: [DiscoveryRange]?
   public var discoveryImage: DiscoveryImage?

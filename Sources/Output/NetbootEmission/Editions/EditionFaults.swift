@@ -12,6 +12,7 @@ extension Edition {
     if let server, IPAddress(server) == nil, !server.isPlain(and: ":") {
       return "\(server.debugDescription) is not a server's address"
     }
+    if let httpPort, !(1...65535).contains(httpPort) { return "\(httpPort) is not a port" }
     if let file = files.first(where: { !$0.name.isPlain() }) {
       return "\(file.name.debugDescription) is not a file name"
     }
@@ -19,7 +20,9 @@ extension Edition {
     if let name = loaders.keys.first(where: { !known.contains($0) }) { return "\(name) is not a boot loader" }
     let addresses: [IPAddress?] =
       subnets.flatMap { [$0.block.base, $0.gateway] + $0.dns } + machines.flatMap(\.cards).map(\.address)
-    if addresses.contains(where: { $0?.width == 128 }) { return "DHCP cannot serve an IPv6 address" }
+    if (addresses + (interfaces ?? [])).contains(where: { $0?.width == 128 }) {
+      return "DHCP cannot serve an IPv6 address"
+    }
     return machines.lazy.compactMap { machine in machine.fault.map { "\(machine.identity) \($0)" } }.first
   }
 }

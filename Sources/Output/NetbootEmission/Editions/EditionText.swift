@@ -10,6 +10,8 @@ extension Edition {
       "subnets": .array(subnets.map(\.json)),
       "loaders": .array(loaders.sorted { $0.key < $1.key }.map(\.value.json)),
       "server": server.map(JSONValue.string), "dhcp": dhcp.map { .string($0.rawValue) },
+      "httpPort": httpPort.map(JSONValue.integer),
+      "interfaces": interfaces.map { .strings($0.map { "\($0)" }) },
       "discovery": discovery.map { .strings($0.map(\.description)) },
       "discoveryImage": discoveryImage?.json,
       "taken": .strings(taken.map { "\($0)" }),
@@ -36,6 +38,8 @@ extension Edition {
     subnets = json.list("subnets", BootSubnet.init(json:)) ?? []
     for file in json.list("loaders", StoredFile.init(json:)) ?? [] { loaders[file.name] = file }
     (server, dhcp) = (json["server"]?.text, json["dhcp"]?.text.flatMap(DHCPMode.init))
+    httpPort = json["httpPort"]?.number
+    if json["interfaces"] != nil { interfaces = json.words("interfaces", IPAddress.init) }
     if json["discovery"] != nil { discovery = json.words("discovery", DiscoveryRange.init) }
     discoveryImage = json["discoveryImage"].flatMap(DiscoveryImage.init(json:))
     taken = json.words("taken", IPAddress.init) ?? []

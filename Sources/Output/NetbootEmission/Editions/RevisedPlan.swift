@@ -1,5 +1,5 @@
 public import Diagnostics
-public import FleetModel
+internal import FleetModel
 
 /// A root's plan with an edition applied to it.
 public struct RevisedPlan: Sendable {
@@ -35,6 +35,7 @@ public struct RevisedPlan: Sendable {
     plan.discoveryImage = plan.discovery.isEmpty ? nil : edition.discoveryImage ?? former.discoveryImage
     plan.put(subnets: edition.subnets)
     try putOrders(of: edition)
+    plan.keepPorts(of: former)
     warnings = try VoterGuard(edition, from: former, to: plan).warnings()
   }
 
@@ -125,13 +126,18 @@ public struct RevisedPlan: Sendable {
     let (server, dhcp, discovery): (String?, DHCPMode, [DiscoveryRange]) = (
       edition.server ?? former.server, edition.dhcp ?? former.dhcp, edition.discovery ?? former.discovery
     )
+    let (httpPort, interfaces) = (
+      edition.httpPort ?? former.httpPort, edition.interfaces ?? former.interfaces
+    )
     guard rights.isLimited, !former.loaders.isEmpty else {
       (plan.loaders, plan.server, plan.discovery) = (loaders, server, discovery)
+      (plan.httpPort, plan.interfaces) = (httpPort, interfaces)
       return plan.set(dhcp: dhcp)
     }
     let changes: KeyValuePairs<String, Bool> = [
       "boot loaders": loaders != former.loaders, "--server": server != former.server,
       "--dhcp": dhcp != former.dhcp, "--discover": discovery != former.discovery,
+      "--http-port": httpPort != former.httpPort, "--interface": interfaces != former.interfaces,
     ]
     notes += changes.filter(\.value).map {
       "the PXE directory keeps its \($0.key), which only an operator's key may change"
@@ -149,8 +155,15 @@ public struct RevisedPlan: Sendable {
         status: .findings, message: "these machines boot GRUB, which the PXE directory no longer has",
         help: "add --grub, or --loader ipxe")
     }
+    if plan.dhcp == .external {
+      let names = plan.machines.filter { !$0.unified.isEmpty }.map(\.identity)
+      guard !names.isEmpty else { return }
+      throw .usage(
+        "--dhcp external cannot serve the unified images of \(names.abridged())",
+        help: "publish these machines with --grub or --loader ipxe, and without --uki")
+    }
     let names = published.filter { !$0.bootsByIPXE }.map(\.identity)
-    guard former.dhcp == .own, plan.dhcp != .own, !names.isEmpty else { return }
+    guard former.dhcp.supportsGRUB, !plan.dhcp.supportsGRUB, !names.isEmpty else { return }
     throw .usage(
       "--dhcp \(plan.dhcp.rawValue) cannot serve the GRUB or the unified images of \(names.abridged())",
       help: "if these machines do not need Secure Boot, add --loader ipxe")
@@ -183,11 +196,10 @@ public struct RevisedPlan: Sendable {
 
   /// Refuses settings that some machines could not boot with, and notes what the servers have to read again.
   ///
-  /// - Parameter taken: Addresses of nodes that may not be published.
-  public mutating func checkSettings(taken: [IPAddress]) throws(CommandFailure) {
-    if plan.dhcp != .own, plan.server == nil {
-      throw .usage("--dhcp \(plan.dhcp.rawValue) needs --server", help: "add --server ADDRESS")
-    }
+  /// - Returns: The warnings about the settings.
+  public mutating func checkSettings(of edition: Edition) throws(CommandFailure) -> [String] {
+    let serverCheck = ServerSettingsCheck(edition: edition, former: former, plan: plan)
+    try serverCheck.validate()
     // The root does not know the links of the machines that stay as they are.
     let names: Set<String> = Set(published.map(\.identity))
     let others: String = plan.machines.map(\.identity).filter { !names.contains($0) }.joined(separator: ", ")
@@ -203,19 +215,18 @@ public struct RevisedPlan: Sendable {
         "these were published beside another DHCP server; publish them too, to check that this one can serve them: \(others)"
       )
     }
-    let faults: [String] = plan.discoveryFaults(taken: taken)
+    let faults: [String] = plan.discoveryFaults(taken: edition.taken)
     guard faults.isEmpty else {
       throw CommandFailure(
         status: .findings, message: "cannot discover machines: " + faults.joined(separator: "; "),
-        help: "use --discover FIRST-LAST with free addresses, `any` beside another DHCP server, or `none`")
+        help: "use --discover FIRST-LAST with free addresses, `any` with --dhcp proxy or none, or `none`")
     }
     if !former.loaders.isEmpty, BootTree.needsRestart(from: former, to: plan) {
       notes.append(
         "dnsmasq.conf changes: restart dnsmasq, as SIGHUP does not read it again; imagegen's units do so themselves"
       )
     }
-    if !former.loaders.isEmpty, former.isIPv6 != plan.isIPv6 {
-      notes.append("nginx.conf changes: reload nginx; imagegen's units do so themselves")
-    }
+    notes += serverCheck.notes
+    return serverCheck.warnings
   }
 }

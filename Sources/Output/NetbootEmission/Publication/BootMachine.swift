@@ -31,6 +31,8 @@ public struct BootMachine: Hashable, Sendable {
   public var host: String
   /// In order of address.
   public var cards: [Card]
+  /// This is `nil` for a machine that a version before 0.6.0 has published.
+  public var wiring: MachineWiring?
   /// The UUID that its firmware tells.
   public var uuid: SystemUUID?
   /// The serial number that its firmware tells.
@@ -104,7 +106,7 @@ public struct BootMachine: Hashable, Sendable {
   }
 
   /// The boot server's address, where DHCP does not say it.
-  var reportsTo: String?
+  public var reportsTo: String?
 
   /// Whether UEFI that boots by PXE starts it by the signed shim and GRUB, and not by iPXE.
   public var bootsByGRUB = false
@@ -124,9 +126,10 @@ public struct BootMachine: Hashable, Sendable {
   }
 
   /// The kernel's words without those of `initrd=`.
-  var wordsWithNonce: [String] {
-    words + (reportsTo.map { ["imagegen.server=\($0)"] } ?? []) + (order?.words ?? [])
-  }
+  var wordsWithNonce: [String] { wordsWithoutOrder + (order?.words ?? []) }
+
+  /// The kernel's words while the machine is not armed, without those of `initrd=`.
+  public var wordsWithoutOrder: [String] { words + (reportsTo.map { ["imagegen.server=\($0)"] } ?? []) }
 
   /// The machine as if it had never been armed or installed.
   public var withoutHistory: BootMachine {
@@ -153,7 +156,7 @@ public struct BootMachine: Hashable, Sendable {
       && left.reportsTo == right.reportsTo && left.disks == right.disks && left.order == right.order
       && left.kernelVersion == right.kernelVersion && left.drivers == right.drivers
       && left.diskGuard == right.diskGuard && left.groups == right.groups
-      && left.guardsGroups == right.guardsGroups
+      && left.guardsGroups == right.guardsGroups && left.wiring == right.wiring
       && left.initrds.elementsEqual(right.initrds) { $0 == $1 }
   }
 
@@ -180,6 +183,7 @@ extension BootMachine {
     self.init(
       fleet: node.fleet, node: node.name.value, host: node.hostName.value.description,
       cards: cards.sorted { $0.mac < $1.mac }, words: commandLine.words, kernel: kernel, initrds: initrds)
+    wiring = MachineWiring(node)
     uuid = node.netboot.uuid?.value
     serial = node.netboot.serial?.value
     disks = Self.disks(of: node)

@@ -9,6 +9,14 @@ public enum DHCPMode: String, CaseIterable, Sendable {
   case proxy
   /// Another server does both, and its menu chains to this one.
   case off = "none"
+  /// Another server does both, and names the boot files on this one's TFTP server.
+  case external
+
+  /// Whether the boot server's dnsmasq answers DHCP requests.
+  public var answersRequests: Bool { self == .own || self == .proxy }
+
+  /// Whether the signed GRUB finds its script, which it looks for on the server that the lease names.
+  public var supportsGRUB: Bool { self == .own || self == .external }
 }
 
 /// Everything that a boot server serves: what is published is a view of this, and `manifest.json` holds it, so that a
@@ -26,6 +34,10 @@ public struct BootPlan: Sendable {
   public var server: String?
 
   public private(set) var dhcp: DHCPMode = .own
+  public var httpPort: Int = Self.defaultHTTPPort
+  var formerPorts: [FormerPort] = []
+  /// The server's addresses on further cards, where DHCP answers too.
+  public var interfaces: [IPAddress] = []
 
   /// Where machines without a profile get addresses; none get an answer if it is empty.
   public var discovery: [DiscoveryRange] = []
@@ -74,21 +86,15 @@ public struct BootPlan: Sendable {
   public func servesSame(as other: BootPlan) -> Bool {
     machines.map(\.withoutHistory) == other.machines.map(\.withoutHistory) && loaders == other.loaders
       && subnets == other.subnets && server == other.server && discovery == other.discovery
-      && dhcp == other.dhcp && discoveryImage == other.discoveryImage
+      && dhcp == other.dhcp && discoveryImage == other.discoveryImage && httpPort == other.httpPort
+      && interfaces == other.interfaces
   }
 
   /// Says who gives addresses. Where that is another server, machines are told by their command line where to report.
   public mutating func set(dhcp: DHCPMode) {
     self.dhcp = dhcp
-    for index in machines.indices { machines[index].reportsTo = reportsTo }
+    for index in machines.indices { machines[index].reportsTo = reportAddress(for: machines[index].wiring) }
   }
-
-  var reportsTo: String? { dhcp == .own ? nil : serverInURL }
-
-  /// Whether machines reach the server over IPv6, which needs another DHCP server.
-  public var isIPv6: Bool { server.flatMap(IPAddress.init)?.width == 128 }
-
-  private var serverInURL: String? { server.map { isIPv6 ? "[\($0)]" : $0 } }
 
   /// Places of machines whose files are what they were by a former plan.
   ///

@@ -1,6 +1,6 @@
 internal import Digests
-internal import FleetModel
 public import Encodings
+internal import FleetModel
 
 /// The plan as JSON, both ways.
 extension BootPlan {
@@ -31,6 +31,9 @@ extension BootPlan {
       "departed": departed.isEmpty ? nil : .array(departed.map(\.json)),
       "discovery": discovery.isEmpty ? nil : .strings(discovery.map(\.description)),
       "discoveryImage": discoveryImage?.json,
+      "httpPort": httpPort == Self.defaultHTTPPort ? nil : .integer(httpPort),
+      "formerPorts": formerPorts.isEmpty ? nil : .array(formerPorts.map(\.json)),
+      "interfaces": .strings(ifAny: interfaces.map { "\($0)" }),
     ]).members ?? []
   }
 
@@ -42,7 +45,9 @@ extension BootPlan {
       let subnets = (json["networks"] ?? json["subnets"])?.elements,
       let departed = json.list("departed", BootMachine.init(json:)),
       let dhcp = DHCPMode(rawValue: json["dhcp"]?.text ?? (json["proxy"] == .bool(true) ? "proxy" : "own")),
-      let loaders = json["loaders"]?.members
+      let loaders = json["loaders"]?.members,
+      let formerPorts = json.list("formerPorts", FormerPort.init(json:)),
+      let interfaces = json.words("interfaces", IPAddress.init)
     else { return nil }
     for value in machines {
       guard let machine = BootMachine(json: value) else { return nil }
@@ -60,6 +65,9 @@ extension BootPlan {
     discovery = (json["discovery"]?.elements ?? []).compactMap { $0.text.flatMap(DiscoveryRange.init) }
     discoveryImage = json["discoveryImage"].flatMap(DiscoveryImage.init(json:))
     self.departed = departed
+    self.formerPorts = formerPorts
+    self.interfaces = interfaces
+    httpPort = json["httpPort"]?.number ?? Self.defaultHTTPPort
     set(dhcp: dhcp)
   }
 }
@@ -106,6 +114,7 @@ extension BootMachine {
         cards.map { card in
           .object(["mac": .string("\(card.mac)"), "address": card.address.map { .string("\($0)") }])
         }),
+      "wiring": wiring?.json,
       "uuid": uuid.map { .string("\($0)") }, "serial": serial.map { .string($0) },
       "words": .strings(words), "cmdline": .string(commandLine), "kernel": kernel.json,
       "initrds": .array(
@@ -162,6 +171,8 @@ extension BootMachine {
       ? .contents : json["probesDisks"] == .bool(true) ? .signatures : .unknown
     (self.groups, guardsGroups) = (groups, json["guardsGroups"] == .bool(true))
     bootsByGRUB = json["grub"] == .bool(true)
+    wiring = json["wiring"].flatMap(MachineWiring.init(json:))
+    guard wiring != nil || json["wiring"] == nil else { return nil }
     uuid = json["uuid"]?.text.flatMap(SystemUUID.init)
     serial = json["serial"]?.text
     for value in json["disks"]?.elements ?? [] {

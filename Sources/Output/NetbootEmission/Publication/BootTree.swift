@@ -33,12 +33,12 @@ public enum BootTree {
     var texts: [(path: String, text: String)] = [
       ("http/boot.ipxe", dispatcher(of: plan, folder: folder(of: number)) + LastResort.ipxeToDisk),
       ("http/unknown.ipxe", others + LastResort.disk.ipxe),
-      ("tftp/\(firstScript)", first(isProxy: plan.dhcp == .proxy)),
-      ("dhcp/dnsmasq.conf", DHCPFiles.configuration(of: plan, root: root)),
+      ("tftp/\(firstScript)", firstScriptText(of: plan)),
       ("dhcp/nginx.conf", ServerPaths(root: root).nginx(for: plan)),
       ("dhcp/dnsmasq-portable.conf", DHCPFiles.configuration(of: plan, root: nil)),
       ("dhcp/nginx-portable.conf", ServerPaths.locations),
     ]
+    texts += dhcpConfigurations(of: plan, root: root)
     if plan.loaders[GRUBTree.shim] != nil { texts.append(GRUBTree.first(else: resort)) }
     let uuids: Set<SystemUUID> = Set(plan.machines.compactMap(\.uuid))
     for (place, machine) in plan.machines.enumerated() {
@@ -50,14 +50,14 @@ public enum BootTree {
       if unchanged.contains(place) {
         kept += machine.scripts.map { ($0, { MachineScript(machine).text(else: resort) }) }
         kept += machine.scriptsOfGRUB.map { ($0, { GRUBTree.script(of: machine, else: resort) }) }
-        kept.append((machine.hostsFile, { DHCPFiles.hosts(of: machine) }))
+        kept.append((machine.hostsFile, { DHCPFiles.hosts(of: machine, mode: plan.dhcp) }))
       } else {
         let script = MachineScript(machine).text(else: resort)
         texts += machine.scripts.map { ($0, script) }
         texts += machine.scriptsOfGRUB.map { ($0, GRUBTree.script(of: machine, else: resort)) }
-        texts.append((machine.hostsFile, DHCPFiles.hosts(of: machine)))
+        texts.append((machine.hostsFile, DHCPFiles.hosts(of: machine, mode: plan.dhcp)))
       }
-      if let server = plan.server, machine.unifiedImage != nil {
+      if let server = plan.httpBootServer, machine.unifiedImage != nil {
         let uri = "http://\(server)/generations/\(folder(of: number))/efi/\(name).efi"
         texts.append(("dhcp/opts.d/\(name)", DHCPFiles.options(of: machine, uri: uri)))
       }
@@ -68,6 +68,18 @@ public enum BootTree {
       if let file = machine.unifiedImage { links.append(("efi/\(machine.fileName).efi", file)) }
     }
     return BootFiles(texts: texts.sorted { $0.path < $1.path }, links: links, kept: kept)
+  }
+
+  /// Returns only the files that decide which cards get an answer from DHCP.
+  public static func dhcpFiles(of plan: BootPlan) -> BootFiles {
+    let hosts = plan.machines.map { ($0.hostsFile, DHCPFiles.hosts(of: $0, mode: plan.dhcp)) }
+    return BootFiles(texts: dhcpConfigurations(of: plan, root: "") + hosts, links: [])
+  }
+
+  private static func dhcpConfigurations(of plan: BootPlan, root: String) -> [(path: String, text: String)] {
+    let own = [("dhcp/dnsmasq.conf", DHCPFiles.configuration(of: plan, root: root))]
+    guard let lines = SiteDHCPLines(for: plan) else { return own }
+    return own + [(SiteDHCPLines.dnsmasqPath, lines.dnsmasq), (SiteDHCPLines.keaPath, lines.kea)]
   }
 
   /// The name of a generation's folder: eight digits, so that names sort as numbers do.
@@ -84,8 +96,8 @@ public enum BootTree {
   /// Debian 13's iPXE for UEFI runs a file of this name by itself, before it opens a card, and after UEFI HTTP boot without
   /// a next server. `netX` is the card that was opened last, so no other is opened if there is one. The first `set`
   /// after the card has opened makes iPXE resolve relative paths at the next server, so it must come before `chain`.
-  private static func first(isProxy: Bool) -> String {
-    let server: String = isProxy ? "${proxydhcp/dhcp-server}" : "${next-server}"
+  private static func firstScriptText(of plan: BootPlan) -> String {
+    let server: String = plan.dhcp == .proxy ? "${proxydhcp/dhcp-server}" : "${next-server}"
     return """
       #!ipxe
       ifopen netX || ifopen ||
@@ -94,7 +106,7 @@ public enum BootTree {
       :ask
       dhcp netX ||
       :fetch
-      chain --replace --autofree http://\(server)/current/http/boot.ipxe ||
+      chain --replace --autofree http://\(server)\(plan.portSuffix)/current/http/boot.ipxe ||
       echo IMAGEGEN-FAIL stage=first errno=${errno}
       inc tries
       iseq ${tries} \(BootScript.tries) && goto disk ||
@@ -158,7 +170,7 @@ public enum BootTree {
 
   private static func discovery(in plan: BootPlan) -> String? {
     guard let image = plan.imageOfUnknown else { return nil }
-    let server = plan.reportsTo.map { ["imagegen.server=\($0)"] } ?? []
+    let server = plan.reportAddress(for: nil).map { ["imagegen.server=\($0)"] } ?? []
     return BootScript.tried(
       node: "unknown", state: BootState.discover.rawValue, setup: ["set s ../../../store/sha256"],
       kernel: image.kernel.uri,

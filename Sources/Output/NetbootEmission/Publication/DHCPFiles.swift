@@ -38,13 +38,17 @@ enum DHCPFiles {
       lines.append("# For a copy of the root. Add these options, with its directory as ROOT:")
       lines += ServerPaths(root: "ROOT").dnsmasq(for: plan).map { "#   --\($0)" }
     }
+    guard plan.dhcp.answersRequests else {
+      lines += ["# Without a dhcp-range, this is only a TFTP server.", "port=0", "enable-tftp"]
+      return lines.joined(separator: "\n") + "\n"
+    }
     lines += ["port=0", "log-dhcp", "enable-tftp"]
+    // A proxy also answers a card that boots in another network than that of its address.
+    let ignore = "dhcp-ignore=tag:!known" + (plan.dhcp == .proxy ? ",tag:!known-othernet" : "")
     if plan.discovery.isEmpty {
-      lines += ["# Unknown machines get no answer.", "dhcp-ignore=tag:!known"]
+      lines += ["# Unknown machines get no answer.", ignore]
     } else {
-      lines += [
-        "# Unknown machines get an answer only while they boot.", "dhcp-ignore=tag:!known,tag:!booting",
-      ]
+      lines += ["# Unknown machines get an answer only while they boot.", ignore + ",tag:!booting"]
       lines += ["PXEClient", "HTTPClient", "imagegen"].map { "dhcp-vendorclass=set:booting,\($0)" }
     }
     lines += [
@@ -103,7 +107,7 @@ enum DHCPFiles {
       lines += kind.codes.map { "dhcp-match=set:\(kind.tag),option:client-arch,\($0)" }
       if !kind.isHTTP {
         lines.append("dhcp-boot=tag:\(kind.tag),tag:!ipxe,\(kind.loader)")
-      } else if let server = plan.server {
+      } else if let server = plan.httpBootServer {
         let others = plan.hasUnified ? ",tag:!unified" : ""
         lines.append(
           "dhcp-boot=tag:\(kind.tag),tag:!ipxe\(others),http://\(server)/current/tftp/\(kind.loader)")
@@ -121,12 +125,15 @@ enum DHCPFiles {
   /// section 2.2). Each line is an entry of a menu, so that exactly one fits a machine; dnsmasq answers PXE alone this way,
   /// and not firmware that boots by HTTP.
   private static func proxy(of plan: BootPlan) -> [String] {
-    var lines = subnets(of: plan).map { "dhcp-range=\($0.block.base),proxy,\(netmask($0.block.prefix))" }
-    // Machines without a fixed address there boot in the server's own network.
-    if !plan.isIPv6, let server = plan.server.flatMap(IPAddress.init),
-      !plan.subnets.contains(where: { $0.block.contains(server) })
-    {
-      lines.append("dhcp-range=\(server),proxy")
+    let blocks = Set(plan.subnets.map(\.block) + plan.machines.flatMap { $0.wiring?.networks ?? [] })
+    var lines = blocks.sorted { "\($0)" < "\($1)" }.map {
+      "dhcp-range=\($0.base),proxy,\(netmask($0.prefix))"
+    }
+    // Machines without a fixed address there boot in the server's own networks.
+    for address in [plan.serverHost.flatMap(IPAddress.init)].compactMap(\.self)
+      + plan.listeningAddresses.dropFirst()
+    where !blocks.contains(where: { $0.contains(address) }) {
+      lines.append("dhcp-range=\(address),proxy")
     }
     for kind in kinds where !kind.isHTTP && plan.loaders[kind.loader] != nil {
       let hasShim = kind.tag == "x64" && plan.loaders[GRUBTree.shim] != nil
@@ -150,7 +157,7 @@ enum DHCPFiles {
   }
 
   /// A machine's lines of `hosts.d`. One that gets its address from another server is listed too: only known ones get an answer.
-  static func hosts(of machine: BootMachine) -> String {
+  static func hosts(of machine: BootMachine, mode: DHCPMode) -> String {
     var macs: [IPAddress: [MACAddress]] = [:]
     for card in machine.cards {
       if let address = card.address { macs[address, default: []].append(card.mac) }
@@ -158,8 +165,9 @@ enum DHCPFiles {
     let lines = macs.sorted { $0.key < $1.key }.map { address, cards in
       (cards.map { "\($0)" } + ["\(address)", machine.host]).joined(separator: ",")
     }
-    return (lines.isEmpty ? machine.cards.map { "\($0.mac),\(machine.host)" } : lines).map { $0 + "\n" }
-      .joined()
+    // In imagegen's own DHCP server, a known card without an address would get that of another card with its host name.
+    let others = mode == .own && !lines.isEmpty ? [] : machine.cards.filter { $0.address == nil }
+    return (lines + others.map { "\($0.mac),\(machine.host)" }).map { $0 + "\n" }.joined()
   }
 
   /// A machine's line of `opts.d`: what it fetches where its firmware does so by HTTP, as x86-64 (16).

@@ -24,7 +24,9 @@ public enum DiscoveryRange: Hashable, Sendable, CustomStringConvertible {
 
   public var description: String { self == .any ? "any" : ends.map { "\($0)" }.joined(separator: "-") }
 
-  func isInside(_ subnet: BootSubnet) -> Bool { self != .any && ends.allSatisfy(subnet.block.contains) }
+  public func isInside(_ subnet: BootSubnet) -> Bool {
+    self != .any && ends.allSatisfy(subnet.block.contains)
+  }
 
   public func contains(_ address: IPAddress) -> Bool { self != .any && (ends[0]...ends[1]).contains(address) }
 }
@@ -44,6 +46,7 @@ extension BootPlan {
   /// - Parameter others: Addresses of nodes that may not be published.
   func discoveryFaults(taken others: [IPAddress]) -> [String] {
     discovery.compactMap { range in
+      guard dhcp != .external else { return "with --dhcp external, only the published cards get a boot file" }
       guard (range == .any) == (dhcp != .own) else {
         return dhcp != .own
           ? "with --dhcp \(dhcp.rawValue), another server assigns the addresses, not \(range)"
@@ -56,7 +59,7 @@ extension BootPlan {
       let taken =
         [subnet.block.base, subnet.block.broadcast, subnet.gateway, server.flatMap(IPAddress.init)]
         + machines.flatMap { $0.cards.map(\.address) }
-      return (taken.compactMap(\.self) + subnet.dns + others).first(where: range.contains).map {
+      return (taken.compactMap(\.self) + subnet.dns + interfaces + others).first(where: range.contains).map {
         "\(range) contains \($0), which is in use"
       }
     }

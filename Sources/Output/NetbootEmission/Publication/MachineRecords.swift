@@ -64,6 +64,7 @@ extension BootPlan {
     var plan: BootPlan = self
     (plan.machines, plan.departed) = (present.machines, present.departed)
     plan.put(machines) { _ in true }
+    plan.keepPorts(of: present)
     return plan
   }
 

@@ -19,7 +19,8 @@ public struct ServerPaths {
 
   /// For dnsmasq.
   public func dnsmasq(for plan: BootPlan) -> [String] {
-    let places = [("dhcp-hostsfile", "dhcp/hosts.d"), ("tftp-root", "tftp")]
+    let places =
+      (plan.dhcp == .external ? [] : [("dhcp-hostsfile", "dhcp/hosts.d")]) + [("tftp-root", "tftp")]
     return (places + (plan.hasUnified ? [("dhcp-optsfile", "dhcp/opts.d")] : [])).map {
       "\($0)=\(Self.word("\(root)/current/\($1)"))"
     }
@@ -30,10 +31,11 @@ public struct ServerPaths {
     // nginx has no escape for a dollar sign, but does not expand the values of geo.
     let hasDollar = root.utf8.contains(UInt8(ascii: "$"))
     let locations = Self.locations.split(separator: "\n").map { "  \($0)\n" }.joined()
+    let sockets = plan.httpPorts.flatMap { ["\($0)"] + (plan.isIPv6 ? ["[::]:\($0)"] : []) }
     return """
       # HTTP of a boot server, for nginx, inside of http { }. Written by imagegen.
       \(hasDollar ? "geo $imagegen_root { default \(Self.word(root)); }\n" : "")server {
-        listen 80;\(plan.isIPv6 ? "\n  listen [::]:80;" : "")
+        \(sockets.map { "listen \($0);" }.joined(separator: "\n  "))
         # Machines ask by address, and another site may be the default server.
         server_name "~^[0-9.]+$"\(plan.isIPv6 ? " ~^\\[" : "");
         root \(hasDollar ? "$imagegen_root" : Self.word(root));

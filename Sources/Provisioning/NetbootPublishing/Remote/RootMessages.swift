@@ -45,6 +45,7 @@ extension RootView {
       "plan": plan.json, "exists": .bool(exists), "onlyPublishes": .bool(rights.onlyPublishes),
       "fleet": rights.fleet.map { .string("\($0)") }, "now": .integer(now),
       "unsigned": .strings(unsignedMachines.sorted()), "keepsLoaders": .bool(keepsLoaders),
+      "supportsSites": .bool(supportsSites), "cards": serverCards.map { .array($0.map(\.json)) },
       "sightings": .array(sightings.values.map(\.json)),
       "generations": .array(
         generations.map {
@@ -68,7 +69,9 @@ extension RootView {
       rights: RootRights(
         onlyPublishes: json["onlyPublishes"] == .bool(true), fleet: json["fleet"]?.text.flatMap(Name.init)),
       now: now, sightings: Dictionary(sightings.map { ($0.mac, $0) }) { $1 }, generations: generations,
-      unsignedMachines: Set(unsigned), keepsLoaders: json["keepsLoaders"] == .bool(true))
+      unsignedMachines: Set(unsigned), keepsLoaders: json["keepsLoaders"] == .bool(true),
+      supportsSites: json["supportsSites"] == .bool(true),
+      serverCards: json["cards"] == nil ? nil : json.list("cards", ServerCard.init(json:)))
   }
 
   private static func generation(_ json: JSONValue) -> Generation? {
@@ -78,6 +81,18 @@ extension RootView {
     return Generation(
       name: name, isServing: json["serving"] == .bool(true), hasOtherFiles: json["otherFiles"] == .bool(true),
       machines: machines)
+  }
+}
+
+extension ServerCard {
+  fileprivate var json: JSONValue { .object(["name": .string(name), "address": .string("\(address)")]) }
+
+  fileprivate init?(json: JSONValue) {
+    guard let name = json["name"]?.printable, let address = json["address"]?.text.flatMap(IPAddress.init)
+    else {
+      return nil
+    }
+    self.init(name: name, address: address)
   }
 }
 
@@ -94,7 +109,7 @@ extension RootOutcome {
       "generation": generation.map(JSONValue.integer), "summary": .string(summary), "notes": .strings(notes),
       "warnings": .strings(warnings), "waiting": .strings(waiting),
       "enabling": enabling.map(JSONValue.string),
-      "findings": .array(findings),
+      "siteLines": siteLines.map(JSONValue.string), "findings": .array(findings),
     ])
   }
 
@@ -106,7 +121,8 @@ extension RootOutcome {
     self.init(
       generation: json["generation"]?.number, summary: summary, notes: notes, warnings: warnings,
       waiting: waiting,
-      enabling: json["enabling"]?.printable, report: findings.reduce(into: Report()) { $0.add($1) })
+      enabling: json["enabling"]?.printable, siteLines: json["siteLines"]?.printable,
+      report: findings.reduce(into: Report()) { $0.add($1) })
   }
 
   private static func finding(_ json: JSONValue) -> Diagnostic? {

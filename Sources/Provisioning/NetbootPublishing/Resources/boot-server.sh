@@ -2,7 +2,7 @@
 # boot-server enable|disable: lets systemd run the boot server of this root, now and after every restart; or ends that.
 # Written by imagegen.
 set -eu
-: "${root:?}" "${program:?}" "${self:?}"
+: "${root:?}" "${program:?}" "${self:?}" "${http_port:?}" "${former_ports?}"
 here=$root/state/systemd units=/etc/systemd/system
 dhcp=imagegen-boot-dhcp.service
 running="$dhcp imagegen-boot-http.service imagegen-boot-reports.service imagegen-boot-reload.path"
@@ -20,7 +20,10 @@ enable() {
     fail "dnsmasq, nginx or ss is not installed" "run \`apt-get install dnsmasq-base nginx iproute2\`"
   [ -x "$program" ] || fail "$program does not exist" "run \`imagegen publish\` on this machine"
   for unit in $running; do [ ! -e "$units/$unit" ] || systemctl stop "$unit"; done
-  is_free tcp 80 "if that is Debian's nginx with its default page, run \`systemctl disable --now nginx\`, and this command again"
+  is_free tcp "$http_port" "if that is Debian's nginx with its default page, run \`systemctl disable --now nginx\`; or publish with --http-port PORT; then run this command again"
+  for port in $former_ports; do
+    is_free tcp "$port" "machines from before --http-port still report there: disarm them, publish them again, and repeat this command"
+  done
   if [ -e "$here/$dhcp" ]; then
     is_free udp 69 "stop that TFTP server, and run this command again"
   else

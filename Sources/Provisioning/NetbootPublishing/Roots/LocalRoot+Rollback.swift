@@ -41,7 +41,8 @@ extension LocalRoot {
     let published = try await root.publish(plan, over: served, why: Self.rollbackReason + "\(number)")
     outcome.record(published, over: served)
     outcome.summary = "published generation \(published): same content as \(number), current install states"
-    if (plan.dhcp, plan.server) != (served.plan.dhcp, served.plan.server) {
+    describeSiteChanges(from: served, to: plan, in: &outcome)
+    if plan.unitSettings != served.plan.unitSettings {
       outcome.enabling = try writeUnits(for: plan, in: root)
     }
     return outcome

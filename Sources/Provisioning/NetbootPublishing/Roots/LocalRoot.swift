@@ -60,6 +60,8 @@ public struct LocalRoot: RootAccess {
     guard [.reports, .list].contains(scope) else {
       var view = view(of: try served(), scope)
       view.unsignedMachines = Set(view.plan.machines.filter(hasUnsignedImage).map(\.identity))
+      // Without `ip`, the cards stay unknown, and a network with a router is taken to have a relay.
+      view.serverCards = try? ServerCard.all()
       return view
     }
     return try await with { root async throws(BootRootError) in
@@ -146,8 +148,7 @@ public struct LocalRoot: RootAccess {
   }
 
   func writeUnits(for plan: BootPlan, in root: borrowing PublishedRoot) throws(BootRootError) -> String? {
-    let services: BootServices = BootServices(
-      root: root.root.path, secrets: secrets.path, server: plan.server, hasDHCP: plan.dhcp != .off)
+    let services: BootServices = BootServices(root: root.root.path, secrets: secrets.path, plan: plan)
     return try BootRootError.host { () throws(HostError) in try services.write() }
   }
 
@@ -156,9 +157,10 @@ public struct LocalRoot: RootAccess {
     _ edition: Edition, over former: PublishedRoot.Served, as number: Int, in directory: String
   ) async throws(BootRootError) -> (plan: BootPlan, tree: BootFiles, outcome: RootOutcome) {
     var revised: RevisedPlan
+    var outcome: RootOutcome = RootOutcome()
     do throws(CommandFailure) {
       revised = try RevisedPlan(edition, over: former.plan, root: name, rights: rights)
-      try revised.checkSettings(taken: edition.taken)
+      outcome.warnings = try revised.checkSettings(of: edition)
     } catch {
       throw .refused(error)
     }
@@ -166,13 +168,13 @@ public struct LocalRoot: RootAccess {
     try requireProofs(of: edition, in: plan)
     let tree: BootFiles = BootTree.files(
       of: plan, number: number, root: directory, unchanged: former.unchanged(in: plan, except: published))
-    var outcome: RootOutcome = RootOutcome()
     let read: PublishedTree = RootReading.tree(
       of: plan, tree, number: number, root: directory, &outcome.registry)
     outcome.report = await ChainLint.report(on: read, jobs: jobs).errors
     guard !outcome.report.hasErrors else { return (plan, tree, outcome) }
     outcome.summary = published.count == 1 ? published[0].identity : "\(published.count) nodes"
     outcome.notes = revised.notes
+    describeSiteChanges(from: former, to: plan, in: &outcome)
     outcome.waiting = published.compactMap { plan.machine($0.node, in: $0.fleet) }
       .filter { !$0.history.isInstalled && $0.order == nil && !rights.onlyPublishes }.prefix(6).map(
         \.identity)
@@ -199,11 +201,13 @@ public struct LocalRoot: RootAccess {
 extension RootOutcome {
   mutating func record(_ number: Int, over former: PublishedRoot.Served) {
     generation = number
-    guard former.isFirstFormat else { return }
-    warnings.append(
-      "the PXE directory has a new format now, which imagegen 0.3.0 and earlier cannot read\n"
-        + "  help: upgrade imagegen on the boot server, and restart its service for reports: "
-        + "`sudo systemctl restart imagegen-boot-reports`, or your own `imagegen boot reports --follow`; "
-        + "it reads its log from the start, so no report is lost")
+    if former.isFirstFormat { warnings.append(Self.newFormatWarning(unreadableUpTo: "0.3.0")) }
+  }
+
+  static func newFormatWarning(unreadableUpTo version: String) -> String {
+    "the PXE directory has a new format now, which imagegen \(version) and earlier cannot read\n"
+      + "  help: upgrade imagegen on the boot server, and restart its service for reports: "
+      + "`sudo systemctl restart imagegen-boot-reports`, or your own `imagegen boot reports --follow`; "
+      + "it reads its log from the start, so no report is lost"
   }
 }

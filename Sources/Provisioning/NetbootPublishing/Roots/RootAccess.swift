@@ -58,6 +58,10 @@ public struct RootView: Sendable {
   var unsignedMachines: Set<String> = []
   /// Whether the server lets machines keep their boot loaders by itself, which that of 0.4.0 does not.
   var keepsLoaders: Bool = true
+  /// Whether the server knows `--dhcp external`, `--http-port`, `--interface` and wirings, which that of 0.5.0 does not.
+  var supportsSites: Bool = true
+  /// The network cards of the root's host, or `nil` if they are not known.
+  var serverCards: [ServerCard]?
 
   /// The machines that are published or were seen.
   public var machines: [ListedMachine] { ListedMachine.all(in: plan, sightings, now: now) }
@@ -77,6 +81,8 @@ public struct RootOutcome: Sendable {
   public internal(set) var waiting: [String] = []
   /// The command that lets systemd run this root's servers; `nil` if it has their units already.
   public internal(set) var enabling: String?
+  /// The lines for the site's DHCP server with their instructions, if they are new or have changed.
+  public internal(set) var siteLines: String?
   /// Why a machine would not boot from the new generation.
   var report: Report = Report()
   var registry: SourceRegistry = SourceRegistry()

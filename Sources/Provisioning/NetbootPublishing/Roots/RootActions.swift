@@ -38,6 +38,7 @@ extension LocalRoot {
         let count: Int = try disarm(nodes, in: &plan, notes: &outcome.notes)
         outcome.summary = "disarmed \(Self.counted(count, "node")); \(done)"
       }
+      describeSiteChanges(from: served, to: plan, in: &outcome)
       outcome.record(try await root.publish(plan, over: served, why: action.rawValue), over: served)
       return outcome
     }

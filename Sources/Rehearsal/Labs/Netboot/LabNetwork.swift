@@ -1,8 +1,8 @@
 public import BootRoots
 internal import FleetModel
 public import Host
-internal import Encodings
 internal import NetbootEmission
+internal import NetbootPublishing
 
 /// The network that a lab's servers are on.
 public enum LabNetwork {
@@ -40,14 +40,9 @@ public enum LabNetwork {
   }
 
   private static func cards() throws(LabError) -> [(name: String, address: String)] {
-    let ip = try BootServers.find("ip", package: "iproute2")
-    let output = try run([ip, "-json", "-4", "address", "show", "up"])
-    let list = (try? JSONReader.parse(output))?.elements ?? []
-    return list.flatMap { card in
-      (card["addr_info"]?.elements ?? []).compactMap { address in
-        guard let name = card["ifname"]?.text, let text = address["local"]?.text else { return nil }
-        return (name, text)
-      }
+    _ = try BootServers.find("ip", package: "iproute2")
+    return try LabError.host { () throws(HostError) in try ServerCard.all() }.map {
+      ($0.name, "\($0.address)")
     }
   }
 
@@ -102,10 +97,11 @@ public enum LabNetwork {
   /// The server's addresses: the one that was published, else the router's, else the first of the block; the published
   /// one comes first.
   static func addresses(of root: ServedRoot) -> [String] {
-    let server = root.plan.server.flatMap(IPAddress.init)
     let all = root.plan.subnets.compactMap { subnet -> (isServer: Bool, text: String)? in
       guard case .v4(let base) = subnet.block.base else { return nil }
-      if let server, subnet.block.contains(server) { return (true, "\(server)/\(subnet.block.prefix)") }
+      if let server = root.plan.listeningAddresses.first(where: subnet.block.contains) {
+        return (true, "\(server)/\(subnet.block.prefix)")
+      }
       return (false, "\(subnet.gateway ?? .v4(base + 1))/\(subnet.block.prefix)")
     }
     return (all.filter(\.isServer) + all.filter { !$0.isServer }).map(\.text)

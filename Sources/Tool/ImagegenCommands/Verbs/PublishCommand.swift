@@ -1,4 +1,5 @@
 internal import CommandLineKit
+internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
 internal import FleetModel
@@ -59,6 +60,7 @@ enum PublishCommand {
         status: .findings, message: "no node has netboot among its outputs",
         help: "set `outputs+: [netboot]` in a node's profile")
     }
+    if let lines = outcome.siteLines, session.format == .text { try Console.print(lines) }
     if options.isTrial {
       if !published.armed.isEmpty { Console.say(BootArmCommand.planText(for: published.armed)) }
       session.tell("would publish \(outcome.summary) in \(options.root)")

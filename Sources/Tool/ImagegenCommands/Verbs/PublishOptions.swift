@@ -18,7 +18,8 @@ struct PublishOptions {
   /// Options that get a note where they have no effect; all others, and any with `--retire`, are refused there.
   /// Scripts pass these to every call of `publish`, and a refused `--disarm` would leave a disk armed.
   private static let tolerated: Set = [
-    "all", "dhcp", "grub", "installer", "ipxe", "kernel", "modules", "require-proof", "server", "sign-cert",
+    "all", "dhcp", "grub", "http-port", "installer", "interface", "ipxe", "kernel", "modules",
+    "require-proof", "server", "sign-cert",
     "sign-key", "uki",
   ]
 
@@ -121,14 +122,11 @@ struct PublishOptions {
       && parts[0].allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) || ".-".contains($0) }
     if isHost, parts.count == 1 { return }
     if isHost, parts.count == 2, parts[1].allSatisfy(\.isNumber), let port = UInt16(parts[1]), port > 0 {
-      guard port != 80 else { return }
-      return Console.say(
-        "warning: only UEFI HTTP boot uses port \(port) of --server; iPXE, GRUB and the machines' reports use port 80\n"
-          + "  help: serve the PXE directory on both ports, or use --server \(parts[0])\n")
+      return
     }
     throw .usage(
       "--server \(shellWord(server)) is not an IP address or a host name",
-      help: "leave out a scheme or path: machines reach the boot server on port 80")
+      help: "leave out a scheme or path; --http-port moves the web server from port 80")
   }
 
   /// What is asked for in the wrong way is said before anything is looked for.
@@ -152,13 +150,15 @@ struct PublishOptions {
           "--dhcp \(dhcp.rawValue) needs --server",
           help: "add --server ADDRESS: nodes report to it, and the other DHCP server does not announce it")
       }
-      for option in ["uki", "grub"] where arguments.flag(option) {
+      if arguments.flag("uki") {
         throw .usage(
-          "--\(option) cannot be used with --dhcp \(dhcp.rawValue)",
-          help: """
-            remove --\(option), or use --dhcp own: otherwise, UEFI HTTP boot gets no answer and the signed \
-            GRUB cannot find its script
-            """)
+          "--uki cannot be used with --dhcp \(dhcp.rawValue), where UEFI HTTP boot gets no answer",
+          help: "remove --uki, or use --dhcp own")
+      }
+      if arguments.flag("grub"), !dhcp.supportsGRUB {
+        throw .usage(
+          "--grub cannot be used with --dhcp \(dhcp.rawValue), where the signed GRUB cannot find its script",
+          help: "use --dhcp external, which works beside another DHCP server too")
       }
     }
   }
@@ -166,6 +166,14 @@ struct PublishOptions {
   func request(_ session: Session) throws(CommandFailure) -> PublishRequest {
     var request = try PublishRequest(session, root: root)
     request.dhcp = dhcp
+    if let text = arguments.value("http-port") {
+      guard let port = UInt16(text), port > 0 else {
+        throw .usage(
+          "--http-port needs a number from 1 to 65535, not \(shellWord(text))", help: "try --http-port 8080")
+      }
+      request.httpPort = Int(port)
+    }
+    if arguments.flag("interface") { request.interfaces = arguments.values("interface") }
     request.isUnified = arguments.flag("uki")
     request.signingKey = arguments.value("sign-key")
     request.signingCertificate = arguments.value("sign-cert")

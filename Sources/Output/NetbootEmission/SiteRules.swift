@@ -1,0 +1,28 @@
+public import Diagnostics
+
+/// The warnings about published machines that a site's network would not boot.
+public enum SiteRules {
+  public static let unanswered: Rule = .init(
+    "NB061", "no-dhcp-answer", .warning,
+    finds: "A published machine, or a range of --discover, that the boot server's DHCP would not answer.",
+    why: "The firmware gets no boot file, so the machine never starts the boot image.",
+    example: "imagegen publish --all --to pxe --server 10.9.0.2  # with a node at the server's card eth1",
+    instead: "imagegen publish --all --to pxe --server 10.9.0.2 --interface eth1",
+    ignoreWhen: "A DHCP relay forwards the requests of that network to the address of --server.")
+
+  public static let missingLoader: Rule = .init(
+    "NB062", "no-loader-for-architecture", .warning,
+    finds: "A published aarch64 node, while the PXE directory has no iPXE for aarch64.",
+    why: "DHCP offers its firmware no boot file.",
+    example: "imagegen publish arm1 --to pxe  # with Debian 12's ipxe",
+    instead: "imagegen publish arm1 --to pxe --ipxe DIR  # with ipxe-arm64.efi of Debian 13")
+
+  public static let loaderWithoutVLANs: Rule = .init(
+    "NB063", "ipxe-without-vlans", .warning,
+    finds: "A UEFI node with `netboot: {tagged: true}` that is published with an iPXE from before 2023.",
+    why: "That iPXE does not take the VLAN over from the firmware. It sends untagged requests, and gives up.",
+    example: "imagegen publish node01 --to pxe  # with Debian 12's ipxe",
+    instead: "imagegen publish node01 --to pxe --ipxe DIR  # with the files of Debian 13's ipxe")
+
+  static let all: [Rule] = [unanswered, missingLoader, loaderWithoutVLANs]
+}
