@@ -116,7 +116,7 @@ import Testing
     "prove": "NODE accel firmware grub installer ipxe kernel loader modules out secrets server timeout",
     "publish": """
     NODE again all arm dhcp dry-run grub installer ipxe kernel loader modules out require-proof secrets server sign-cert \
-    sign-key uki yes discover follow mirror allow-key expires wipe interrupt
+    sign-key uki yes discover follow mirror allow-key expires wipe interrupt http-port interface
     """,
     // It writes results as `build` does.
     "deploy": """
@@ -148,6 +148,7 @@ import Testing
     "boot retire": "NODE out secrets to", "boot receive": "fleet only out secrets to",
     "boot arm": """
     NODE again all dhcp discover dry-run grub installer ipxe kernel loader mirror modules out require-proof secrets server \
+    http-port interface \
     sign-cert sign-key to uki yes allow-key expires wipe interrupt
     """,
     // A lab writes to its own directory in the results, and to the cache.

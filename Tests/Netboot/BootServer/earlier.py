@@ -1,19 +1,21 @@
-"""A boot root between 0.3.0 and today's program. $EARLIER is imagegen 0.3.0; without it, that is compiled."""
+"""A boot root between earlier versions and today's program. $EARLIER is imagegen 0.3.0; without it, that is compiled."""
 
 import os
 import pathlib
 import sys
 
 from booting import ARMED, DISK, IMAGE
-from office import REPOSITORY, Fleet, Office, OfficeCase, contents, mac
+from office import REPOSITORY, SERVER, Fleet, Office, OfficeCase, contents, mac
 from root_game import Game
 from root_model import KEEPS_DISK, NO_TRACE, Broken
+from sshd import ServerCase
 
 sys.path.append(str(REPOSITORY / "Tests/Rollout/Lab"))
 
 from upgrade import programs
 
 EARLIER = pathlib.Path(os.environ.get("EARLIER") or programs("0bc554ba", "imagegen") / "imagegen").resolve()
+FIFTH_VERSION = (programs("1e6b610a", "imagegen") / "imagegen").resolve()
 
 
 class Forgetting(OfficeCase):
@@ -69,3 +71,32 @@ class Upgrade(OfficeCase):
             self.office.run(self.earlier(words))
         self.imagegen("boot disarm --all")
         self.assert_boots(DISK, DISK, IMAGE)
+
+
+class FifthVersion(ServerCase):
+    def earlier(self, words):
+        return self.office.attempt(self.office.line(words).replace("imagegen", str(FIFTH_VERSION), 1))
+
+    def setUp(self):
+        super().setUp()
+        self.office.check_out(Fleet.of(2))
+        for words in f"publish --all --server {SERVER}", "boot installed n1", "boot arm n2 --yes":
+            self.assertEqual(self.earlier(words)[0], 0)
+
+    def test_it_reads_a_root_until_that_has_a_setting_that_it_would_lose(self):
+        self.assertNotIn("warning", self.imagegen("publish --all"))
+        self.assertEqual(self.earlier("publish --all")[0], 0)
+        self.assertRegex(self.imagegen("publish --all --http-port 8080"), "0.5.0 and earlier cannot read\n.*restart")
+        self.assert_boots(DISK, ARMED)
+        self.assertIn("listen 80;", (self.office.root / "current/dhcp/nginx.conf").read_text())
+        before = contents(self.office.root)
+        self.assertIn("not a manifest that this version supports", self.earlier("publish --all")[1])
+        self.assertEqual(contents(self.office.root), before)
+
+    def test_its_server_takes_a_publication_and_is_named_as_too_old_for_new_options(self):
+        self.office.script("server/bin/imagegen", f'exec {FIFTH_VERSION} "$@"')
+        self.office.check_out(Fleet.of(3))
+        self.imagegen("publish --all", to=self.operator)
+        self.assert_boots(DISK, ARMED, IMAGE)
+        for options in f"--dhcp external --server {SERVER}", "--http-port 8080", "--interface 10.8.0.1":
+            self.assertIn("install imagegen 0.6.0", self.refused(f"publish --all {options}", to=self.operator))

@@ -32,6 +32,18 @@ class Operators(ServerCase):
         self.refused("boot reports access.log", to=self.operator)
         self.assertIn("n9", self.refused("boot installed n9", to=self.operator))
 
+    def test_an_operator_sets_the_sites_options_and_a_job_cannot(self):
+        self.office.check_out(Fleet.of(1))
+        said = self.imagegen(f"publish --all --server {SERVER} --dhcp external --http-port 8080", to=self.operator)
+        self.assertIn(f"dhcp-mac=set:imagegen,{mac(1)}\n", said)
+        self.office.check_out(Fleet.of(2))
+        said = self.imagegen("publish --all --http-port 81", to=self.ci)
+        self.assertIn("keeps its --http-port", said)
+        self.assertIn("the lines for the site's DHCP server have changed", said)
+        self.assertEqual(self.served()[mac(2)].words["imagegen.server"], f"{SERVER}:8080")
+        self.imagegen("publish --all --dhcp own --interface 10.8.0.1", to=self.operator)
+        self.assertIn("--listen-address=10.8.0.1", (self.office.root / "state/systemd/imagegen-boot-dhcp.service").read_text())
+
     def test_the_servers_shell_takes_the_directory_as_a_name(self):
         self.office.check_out(Fleet.of(1))
         self.imagegen("publish --all", to="'operator:my (new) *root'")
