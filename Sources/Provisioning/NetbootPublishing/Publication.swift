@@ -36,10 +36,11 @@ public struct Publication: Sendable {
     let root: any RootAccess = try await location.open(secrets: request.secrets, jobs: request.jobs)
     let keepsImages: Bool = request.isArming || request.loaded != nil
     var view = try await root.look(keepsImages ? .plan : .orders)
-    if !view.keepsLoaders, !keepsImages { view = try await root.look(.plan) }
+    site = try SiteChoice(for: request, in: view)
+    let changesDHCP = site.changesDHCP(of: view.plan, for: request)
+    if !view.keepsLoaders || changesDHCP, !keepsImages { view = try await root.look(.plan) }
     let lead: Int = location.host == nil ? 0 : view.now - HostClock.secondsSince1970
     let loaders = try LoaderChoice(for: request, in: view)
-    site = try SiteChoice(for: request, in: view)
     // `--discover none` has to work while some machines are still missing.
     let discovers: Bool = !request.isArming && !((request.discovery ?? []) + view.plan.discovery).isEmpty
     selected =
@@ -79,6 +80,8 @@ public struct Publication: Sendable {
     }
     let siteCheck = SiteCheck(plan: draft.plan, serverCards: view.serverCards, files: images.files)
     report.merge(siteCheck.report(on: selected.nodes.map(\.node), in: edition))
+    if changesDHCP { report.merge(siteCheck.report(onMachinesBeside: edition)) }
+    if let note = siteCheck.leaseNote(for: selected.nodes.map(\.node)) { notes.append(note) }
     notes += site.adaptToOldServer(&edition, mode: draft.plan.dhcp)
     count = edition.machines.count
     isRefused = !request.isTrial && !armed.isEmpty && !request.confirm(armed)

@@ -98,6 +98,16 @@ class Remedies(DHCPCase):
         self.assertEqual(len(self.warnings("--interface none")), 1)
         self.assertEqual(self.boot_files(requests, CONTROL), {})
 
+    def test_a_change_of_the_server_is_checked_for_the_machines_that_are_not_named(self):
+        self.add_machine("n1", 20, [("second", "static")])
+        self.warnings(f"--server {SERVER} --interface card1")
+        self.assertIn("warning[NB061]: n1 will not boot", self.imagegen("publish control --interface none"))
+        self.assertNotIn("NB061", self.imagegen("publish control"))
+
+    def test_nixoss_own_installer_needs_a_reservation_beside_another_server(self):
+        self.assertNotIn("reserve", self.imagegen("publish --all"))
+        self.assertIn("reserve the addresses of rack/control", self.imagegen(f"publish --all --dhcp proxy --server {SERVER}"))
+
     def test_a_range_for_discovery_needs_a_card_or_a_relay(self):
         strangers = [Request(mac(900), "second"), Request(mac(901), "far")]
         warning, = self.warnings(f"--server {SERVER} --discover 10.9.1.100-10.9.1.120 --discover 10.9.7.100-10.9.7.120")

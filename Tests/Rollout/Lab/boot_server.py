@@ -61,8 +61,9 @@ class BootServer(unittest.TestCase):
         self.stack.type(f"tar -C {self.srv} -c . | imagegen lab exec --on boot -- tar -C /srv -x")
         return said
 
-    def get(self, path):
-        return self.stack.type(f"imagegen lab exec -- curl -sS --noproxy '*' -o /dev/null -w '%{{http_code}}' 'http://{SERVER}/{path}'", None)
+    def get(self, path, port=80):
+        url = f"http://{SERVER}:{port}/{path}"
+        return self.stack.type(f"imagegen lab exec -- curl -sS --noproxy '*' -o /dev/null -w '%{{http_code}}' '{url}'", None)
 
     def machine(self):
         return json.loads(self.stack.on("boot", f"/srv/imagegen boot list --to '{PXE}' --format json"))["machines"][0]
@@ -98,6 +99,21 @@ class BootServer(unittest.TestCase):
         on("boot", disable)
         self.assertNotIn("200", self.get("current/http/boot.ipxe"))
         self.assertEqual(on("boot", "find /etc/systemd/system -name 'imagegen-boot*'"), "")
+
+    def test_with_external_dhcp_it_leaves_port_80_to_another_web_server(self):
+        on = self.stack.on
+        on("boot", "systemctl start nginx")
+        enable = re.search(r"`sudo (sh .* enable)`", self.publish("publish n1 --dhcp external"))[1]
+        self.assertIn("--http-port", on("boot", enable, 1))
+        self.publish("publish n1 --http-port 8080")
+        self.addCleanup(on, "boot", re.search(r"`sudo (sh .* disable)`", on("boot", enable))[1])
+        eventually(lambda: self.get("current/http/boot.ipxe", port=8080) == "200")
+        self.assertIn(":8080/", self.stack.type(f"imagegen lab exec -- curl -sS --noproxy '*' tftp://{SERVER}/autoexec.ipxe"))
+        self.assertEqual(on("boot", "ss --no-header --udp --listening 'sport = :67'"), "")
+        # The running units follow a further move by themselves.
+        self.publish("publish n1 --http-port 8081")
+        eventually(lambda: self.get("current/http/boot.ipxe", port=8081) == "200")
+        self.assertEqual(on("boot", "systemctl --failed --no-legend"), "")
 
     def test_status_warns_of_a_host_without_security_updates_and_offers_the_suite(self):
         self.assertNotIn("RO150", self.stack.type("imagegen lab status shop"))

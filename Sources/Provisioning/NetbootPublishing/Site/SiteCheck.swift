@@ -27,13 +27,11 @@ struct SiteCheck {
     guard plan.dhcp != .off else { return report }
     let unified = Set(edition.machines.filter { !$0.unified.isEmpty }.map(\.identity))
     for node in nodes {
-      guard let machine = plan.machine(node.name.value, in: node.fleet), let wiring = machine.wiring else {
-        continue
-      }
+      guard let machine = plan.machine(node.name.value, in: node.fleet) else { continue }
       let bootsIPXE = machine.bootsByIPXE && !unified.contains(machine.identity)
       let findings = [
-        unansweredWarning(for: node, wiring: wiring), missingLoaderWarning(for: node, machine: machine),
-        bootsIPXE ? vlanWarning(for: node) : nil,
+        unansweredWarning(for: machine, node: node), missingLoaderWarning(for: node, machine: machine),
+        bootsIPXE ? vlanWarning(for: node, machine: machine) : nil,
       ]
       for case let finding? in findings { report.add(finding) }
     }
@@ -41,15 +39,34 @@ struct SiteCheck {
     return report
   }
 
-  private func unansweredWarning(for node: Node, wiring: MachineWiring) -> Diagnostic? {
-    guard let attempt = coverage.decisiveAttempt(among: wiring.connections), let problem = attempt.problem
-    else {
-      return nil
+  /// Returns the warnings about the machines outside a publication, which a change of the server's settings affects too.
+  func report(onMachinesBeside edition: Edition) -> Report {
+    let published = Set(edition.machines.map(\.identity))
+    return plan.machines.filter { !published.contains($0.identity) }.reduce(into: Report()) {
+      report, machine in
+      if let finding = unansweredWarning(for: machine, node: nil) { report.add(finding) }
     }
-    return Diagnostic(
-      SiteRules.unanswered, "\(node.name.value) will not boot from the network: \(problem.reason)",
-      at: node.macAddresses.first { $0.value == attempt.connection.mac }?.span ?? node.name.span,
-      help: problem.remedy, node: node.name.value.description)
+  }
+
+  /// Returns a note about the nodes that ssh finds only if the site's DHCP server has reservations for them.
+  func leaseNote(for nodes: [Node]) -> String? {
+    let names = nodes.filter { node in
+      guard let machine = plan.machine(node.name.value, in: node.fleet) else { return false }
+      return machine.overlay == nil && !node.hasOwnInstaller && !machine.history.isInstalled
+        && machine.cards.contains { $0.address != nil }
+    }.map(\.identity)
+    guard plan.dhcp != .own, !names.isEmpty else { return nil }
+    return
+      "NixOS's installer takes only a lease, so reserve the addresses of \(names.abridged()) in your DHCP server"
+  }
+
+  private func unansweredWarning(for machine: BootMachine, node: Node?) -> Diagnostic? {
+    guard let attempt = coverage.decisiveAttempt(among: machine.wiring?.connections ?? []),
+      let problem = attempt.problem
+    else { return nil }
+    return Self.warning(
+      SiteRules.unanswered, about: machine, because: problem.reason, help: problem.remedy,
+      label: ("its card", node?.macAddresses.first { $0.value == attempt.connection.mac }?.span))
   }
 
   private func unansweredWarning(for range: DiscoveryRange) -> Diagnostic? {
@@ -72,25 +89,33 @@ struct SiteCheck {
     guard architecture.value == .aarch64,
       !machine.cards.contains(where: { coverage.server.hasLoader(for: .aarch64, card: $0.mac) })
     else { return nil }
-    return Diagnostic(
-      SiteRules.missingLoader,
-      "\(node.name.value) will not boot from the network: the PXE directory has no iPXE for aarch64",
-      at: architecture.span ?? node.name.span,
+    return Self.warning(
+      SiteRules.missingLoader, about: machine, because: "the PXE directory has no iPXE for aarch64",
       help:
         "put ipxe-arm64.efi of Debian 13's package ipxe, or a snponly-arm64.efi, into the directory of --ipxe",
-      node: node.name.value.description)
+      label: ("its architecture", architecture.span))
   }
 
-  private func vlanWarning(for node: Node) -> Diagnostic? {
+  private func vlanWarning(for node: Node, machine: BootMachine) -> Diagnostic? {
     let loader = node.target.architecture.value == .aarch64 ? "snponly-arm64.efi" : "snponly-x86_64.efi"
     guard node.netboot.isTagged, node.firmware?.hasUEFI != false,
       let file = plan.loaders[loader].flatMap({ files[$0.path] }), !IPXEBuild(bytes: file.bytes).inheritsVLAN
     else { return nil }
-    return Diagnostic(
-      SiteRules.loaderWithoutVLANs,
-      "\(node.name.value) will not boot in its tagged VLAN: this iPXE is from before 2023, and sends untagged requests",
-      at: node.name.span,
+    return Self.warning(
+      SiteRules.loaderWithoutVLANs, about: machine,
+      because: "this iPXE is from before 2023, and sends its requests outside the tagged VLAN",
       help: "unpack Debian 13's package ipxe, and name its directory usr/lib/ipxe with --ipxe",
-      node: node.name.value.description)
+      label: ("the node", node.name.span))
+  }
+
+  /// The problem lies between the server and the profile, so the profile's line is only a related place.
+  private static func warning(
+    _ rule: Rule, about machine: BootMachine, because reason: String, help: String,
+    label: (text: String, span: Span?)
+  ) -> Diagnostic {
+    Diagnostic(
+      rule, "\(machine.node) will not boot from the network: \(reason)", at: nil,
+      related: label.span.map { [Label(label.text, at: $0)] } ?? [], help: help,
+      node: machine.node.description)
   }
 }

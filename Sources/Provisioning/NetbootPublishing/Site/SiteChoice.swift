@@ -32,6 +32,12 @@ struct SiteChoice: Sendable {
     interfaces = addresses.sorted()
   }
 
+  /// Returns whether the request changes which cards DHCP answers, also for machines that it does not name.
+  func changesDHCP(of plan: BootPlan, for request: PublishRequest) -> Bool {
+    (request.server ?? plan.server, request.dhcp ?? plan.dhcp, interfaces ?? plan.interfaces)
+      != (plan.server, plan.dhcp, plan.interfaces)
+  }
+
   /// An address need not be on this host, as a PXE directory can be copied to its server.
   private static func addresses(of word: String, among cards: [ServerCard]?) throws(CommandFailure)
     -> [IPAddress]
