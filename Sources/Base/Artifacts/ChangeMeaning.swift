@@ -86,13 +86,13 @@ public struct ChangeMeaning: Sendable {
   }
 
   /// Ports that differ between two sets; `nil` for none.
-  public static func ports(from former: Set<String>, to next: Set<String>, unprotected: Set<String> = [])
+  public static func ports(from former: PortSet, to next: PortSet, unprotected: PortSet = PortSet())
     -> ChangeMeaning?
   {
     var meaning = ChangeMeaning()
-    meaning.opens = next.subtracting(former)
-    meaning.closes = former.subtracting(next).subtracting(unprotected)
-    meaning.unprotected = unprotected
+    meaning.opens = Set(next.subtracting(former).names)
+    meaning.closes = Set(former.subtracting(next).subtracting(unprotected).names)
+    meaning.unprotected = Set(unprotected.names)
     return meaning.parts.isEmpty ? nil : meaning
   }
 

@@ -89,6 +89,9 @@ public struct AddressBlock: Hashable, Sendable, CustomStringConvertible {
     address.width == base.width && address.masked(to: prefix) == base
   }
 
+  /// Returns whether all of another block lies in this one.
+  public func covers(_ other: AddressBlock) -> Bool { prefix <= other.prefix && contains(other.base) }
+
   /// The last address of an IPv4 block; `nil` where there is no broadcast (IPv6, /31, /32).
   public var broadcast: IPAddress? {
     guard case .v4(let bits) = base, prefix <= 30 else { return nil }
@@ -97,6 +100,9 @@ public struct AddressBlock: Hashable, Sendable, CustomStringConvertible {
 
   /// `ADDRESS/PREFIX`.
   public var description: String { "\(base)/\(prefix)" }
+
+  /// The same, without the prefix if the block has one address.
+  public var shortDescription: String { prefix == base.width ? base.description : description }
 }
 
 extension IPAddress {
@@ -117,6 +123,13 @@ extension IPAddress {
   public var isLinkLocal: Bool { Self.linkLocal.contains { $0.contains(self) } }
 
   private static let linkLocal = ["169.254.0.0/16", "fe80::/10"].compactMap(AddressBlock.init)
+
+  /// Whether the internet does not route it (RFC 1918, RFC 6598, RFC 4193).
+  public var isPrivate: Bool { Self.privateBlocks.contains { $0.contains(self) } }
+
+  private static let privateBlocks: [AddressBlock] = [
+    "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7",
+  ].compactMap(AddressBlock.init)
 
   /// Whether it is reserved for documentation (RFC 5737, RFC 3849): never a machine's own.
   public var isDocumentation: Bool {

@@ -159,6 +159,8 @@ public struct Network: Sendable {
   public var site: Sourced<Name>?
   /// The blocks of the other networks of its site and its address family, in order of their names.
   public var routed: [AddressBlock] = []
+  /// Whether its addresses go onto the nodes' links. Otherwise something else configures them, such as a VPN.
+  public var isManaged: Bool = true
 
   /// Makes a network with nothing but a name.
   public init(name: Sourced<Name>) {

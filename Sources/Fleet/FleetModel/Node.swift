@@ -29,6 +29,8 @@ public struct Node: Sendable {
   public var outputs: Set<Output>
   /// In the order written.
   public var links: [Link]
+  /// Its addresses in networks with `managed: false`, in the order written. No link has them.
+  public var unmanagedAddresses: [LinkAddress] = []
   /// Its disk; `nil` when the host is not ours to partition.
   @Indirect public var disk: DiskRequest?
   /// Disks of a disko file of the user's, which takes the place of `disk`.
@@ -175,9 +177,17 @@ public struct Node: Sendable {
   /// All addresses of all links, in order.
   public var addresses: [LinkAddress] { links.flatMap(\.addresses) }
 
+  /// The addresses of its links, and then those that something else configures.
+  public var allAddresses: [LinkAddress] { addresses + unmanagedAddresses }
+
   /// Where ssh connects to if the node's name does not resolve.
-  public var sshAddress: IPAddress? {
-    access.namesHost ? nil : addresses.map(\.address.value).first { !$0.isDocumentation }
+  public var sshAddress: IPAddress? { sshAddress(among: allAddresses) }
+
+  /// The same during an installation, when the node has only the addresses of its links.
+  public var installerSSHAddress: IPAddress? { sshAddress(among: addresses) }
+
+  private func sshAddress(among candidates: [LinkAddress]) -> IPAddress? {
+    access.namesHost ? nil : candidates.map(\.address.value).first { !$0.isDocumentation }
   }
 
   /// Whether it is a virtual machine: what the profile says, else the hardware report, else the names of its disks.

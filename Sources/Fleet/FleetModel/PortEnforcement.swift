@@ -15,9 +15,33 @@ extension Node {
     let writesFirewallRules = outputs.contains(target.isNixOS ? .nixos : .files)
     return hasFirewall.value && writesFirewallRules ? .firewall : .unenforced
   }
+
+  /// Returns whether a port is bound to a network with `managed: false`.
+  public func isInUnmanagedNetwork(_ port: Port) -> Bool {
+    unmanagedAddresses.contains { $0.network.name.value == port.network?.value }
+  }
 }
 
 extension Port {
   /// Whether `from` admits everyone.
   public var isForClients: Bool { scopes.contains { $0.value == .clients } }
+
+  /// The addresses and prefixes in `from`.
+  public var sources: [Sourced<AddressBlock>] {
+    scopes.compactMap { scope in
+      guard case .source(let block) = scope.value else { return nil }
+      return Sourced(block, scope.origin)
+    }
+  }
+
+  /// Returns whether an address or a prefix in `from` covers an address.
+  public func hasSource(containing address: IPAddress) -> Bool {
+    sources.contains { $0.value.contains(address) }
+  }
+
+  /// Returns whether `from` admits a node as a peer, either with that word or by one of the node's addresses.
+  public func isForPeers(like node: Node) -> Bool {
+    scopes.contains { $0.value == .peers }
+      || node.allAddresses.contains { hasSource(containing: $0.address.value) }
+  }
 }

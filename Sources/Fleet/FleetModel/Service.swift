@@ -418,21 +418,45 @@ public struct Port: Sendable {
   }
 
   /// Who may reach it.
-  public enum Scope: String, CaseIterable, Sendable {
+  public enum Scope: Hashable, Sendable, CustomStringConvertible {
     /// The node itself.
     case local
     /// The other nodes of the fleet.
     case peers
     /// Users of the service.
     case clients
+    /// The hosts with these addresses.
+    case source(AddressBlock)
+
+    /// The scopes that a profile names with a word.
+    public static let named: [Scope] = [.local, .peers, .clients]
+
+    /// Reads one of the words, an address or a prefix.
+    public init?(_ text: String) {
+      let block = { IPAddress(text).map(AddressBlock.init(only:)) ?? AddressBlock(text) }
+      guard let scope = Self.named.first(where: { $0.description == text }) ?? block().map(Scope.source)
+      else { return nil }
+      self = scope
+    }
+
+    public var description: String {
+      switch self {
+      case .local: "local"
+      case .peers: "peers"
+      case .clients: "clients"
+      case .source(let block): block.shortDescription
+      }
+    }
   }
 
   /// `api`, `raft`: unique in the service.
   public var name: Sourced<Name>
   /// The protocol.
   public var transport: TransportProtocol
-  /// The number.
+  /// The number, or the first one of a range.
   public var number: Sourced<PortNumber>
+  /// The last number of a range, or `nil` for a single port.
+  public var lastNumber: PortNumber?
   /// The network it is bound to; `nil` for all.
   public var network: Sourced<Name>?
   /// Who may reach it.

@@ -15,6 +15,7 @@ public enum FleetRules {
     unmatchedLink, singleReplica,
     OpenPortCheck.containerRule, ContainerCheck.storedSecret, OpenPortCheck.rule,
     HealthWaitCheck.missingCheckRule, HealthWaitCheck.noEffectRule,
+    PortConflictCheck.lockoutRule, PortSourceCheck.rule,
   ].sorted { $0.code < $1.code }
 
   static let duplicateNode = Rule(

@@ -13,6 +13,7 @@ public enum NodeCheck {
     report.merge(DistributionCheck.report(on: node))
     report.merge(ContainerCheck.report(on: node))
     report.merge(OpenPortCheck.report(on: node))
+    report.merge(PortSourceCheck.report(on: node))
     report.merge(RestoreCheck.report(on: node))
     report.merge(LinkCheck.report(on: node))
     report.merge(ReachCheck.report(on: node))

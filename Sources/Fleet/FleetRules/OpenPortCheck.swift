@@ -32,11 +32,16 @@ enum OpenPortCheck {
     // A node that says `firewall: false` has accepted its open ports.
     guard node.firewall == nil, !node.hasFirewall.value else { return report }
     for service in node.services {
-      for port in service.ports where !port.isForClients && node.enforcement(of: port) == .unenforced {
+      for port in service.ports where node.enforcement(of: port) == .unenforced {
+        guard !port.isForClients || node.isInUnmanagedNetwork(port) else { continue }
+        let problem =
+          port.isForClients
+          ? "is only for its unmanaged network, but no firewall closes it on the node's own interfaces"
+          : "is not for clients, but no firewall closes it to them"
         report.add(
           Diagnostic(
             service.container == nil ? rule : containerRule,
-            "port \(port.number.value) of \(service.name.value) is not for clients, but no firewall closes it to them",
+            "port \(port.range) of \(service.name.value) \(problem)",
             at: port.name.span, help: help(for: port, on: node), node: node.name.value.description))
       }
     }
@@ -45,7 +50,7 @@ enum OpenPortCheck {
 
   private static func help(for port: Port, on node: Node) -> String {
     var fixes = ["set `firewall: true` for \(node.name.value) or in `defaults`"]
-    if port.isLoopback {
+    if port.isLoopback, !port.isRange {
       fixes.append("give the program its address with {listen: \(port.name.value)}")
     } else if port.scopes.allSatisfy({ $0.span == nil }) {
       fixes.append("add `from: [clients]` if the port is public")

@@ -24,7 +24,7 @@ public enum HostKeyPins {
       names = HostKeyPins.unique([
         node.access.sshHost.value, node.hostName.value.description, node.fullName,
       ])
-      addresses = HostKeyPins.unique(node.addresses.map(\.address.value))
+      addresses = HostKeyPins.unique(node.allAddresses.map(\.address.value))
       let port = Int(node.access.port?.value.value ?? 22)
       (self.port, fullName) = (port, node.fullName)
       let first = KnownHosts.pattern(node.access.sshHost.value, port: port)

@@ -15,7 +15,7 @@ public enum BundleFormat {
   public static let restoreIdentifier: String = "imagegen.bundle/3"
   /// The same for one with a strict library search, a probe that follows redirects, or kept mounts.
   public static let strictIdentifier: String = "imagegen.bundle/4"
-  /// The same for one with `NixOSRequirements`, or with peers that name their group.
+  /// The same for one with `NixOSRequirements`, peers that name their group, a range of ports or an unmanaged address.
   public static let nixOSIdentifier: String = "imagegen.bundle/5"
   /// All that this version reads.
   public static let identifiers: [String] = [

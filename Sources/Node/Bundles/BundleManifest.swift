@@ -227,10 +227,14 @@ public struct BundleManifest: Sendable {
   public struct Port: Sendable {
     /// `tcp` or `udp`.
     public var transport: String
-    /// The number.
+    /// The number, or the first one of a range.
     public var number: Int
+    /// The last number of a range, or `nil` for a single port.
+    public var lastNumber: Int?
     /// The address it is bound to; `nil` for all.
     public var address: String?
+    /// Whether something else configures that address, so that the node may not have it yet.
+    public var isAddressUnmanaged: Bool = false
     /// The unit that binds it.
     public var unit: String
     /// The socket unit that does so on its behalf.

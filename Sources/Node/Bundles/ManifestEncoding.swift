@@ -27,7 +27,8 @@ extension BundleManifest {
 
   /// The earliest format that can hold it.
   public var format: String {
-    if nixOSRequirements != nil || peers.contains(where: { $0.group != nil }) {
+    let hasExtendedPorts = ports.contains { $0.lastNumber != nil || $0.isAddressUnmanaged }
+    if nixOSRequirements != nil || peers.contains(where: { $0.group != nil }) || hasExtendedPorts {
       return BundleFormat.nixOSIdentifier
     }
     let followsRedirects = units.contains { unit in
@@ -302,6 +303,7 @@ extension BundleManifest.Port {
     .object([
       "proto": .string(transport), "port": .integer(number),
       "addr": address.map(JSONValue.string), "unit": .string(unit), "socket": socket.map(JSONValue.string),
+      "last": lastNumber.map(JSONValue.integer), "unmanaged": isAddressUnmanaged ? .bool(true) : nil,
     ])
   }
 }

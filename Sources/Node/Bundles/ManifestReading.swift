@@ -63,6 +63,12 @@ extension BundleManifest {
         transport: try row.text("proto"), number: try row.count("port"), address: row.optional("addr"),
         unit: try row.text("unit"))
       port.socket = row.optional("socket")
+      if row.value["last"] != nil {
+        let last = try row.count("last")
+        guard last > port.number, last <= 65535 else { throw .field("last") }
+        port.lastNumber = last
+      }
+      if row.value["unmanaged"] != nil { port.isAddressUnmanaged = try row.flag("unmanaged") }
       return port
     }
     peers = try requires.list("peers") { row throws(BundleError) in

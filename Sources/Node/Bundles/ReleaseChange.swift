@@ -131,7 +131,9 @@ public struct ReleaseChange {
 
 extension BundleManifest {
   fileprivate func ports(of unit: Unit) -> [String] {
-    ports.filter { $0.unit == unit.name }.map { "\($0.transport) \($0.address ?? "") \($0.number)" }.sorted()
+    ports.filter { $0.unit == unit.name }.map {
+      "\($0.transport) \($0.address ?? "") \($0.number) \($0.numbers.upperBound)"
+    }.sorted()
   }
 
   /// Whether it says which unit reads which file, as those of imagegen 0.1.0 do not.

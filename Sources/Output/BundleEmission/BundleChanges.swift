@@ -48,7 +48,9 @@ extension BundleEmission {
   static func installation(
     of new: BundleManifest, rules: [UInt8], after old: BundleManifest?, oldTexts: ReleaseChange.Texts
   ) -> ChangeMeaning? {
-    let ports = { (rows: [BundleManifest.Port]) in Set(rows.map { "\($0.transport) \($0.number)" }) }
+    let ports = { (rows: [BundleManifest.Port]) in
+      PortSet(rows.map { PortSet.Member(transport: $0.transport, numbers: $0.numbers) })
+    }
     let change = ReleaseChange(
       from: old, to: new, secrets: renewedSecrets(in: new, after: old), oldTexts: oldTexts)
     let former = Set(old?.units.flatMap(\.startedNames) ?? [])
@@ -58,8 +60,8 @@ extension BundleEmission {
       change.stops.contains)
     let closed: [BundleManifest.Port] =
       old.map { ClosedPorts.all(of: $0, rules: oldTexts(BundleManifest.Unit.firewallRules) ?? []) } ?? []
-    let silent: Set<String> = ports(closed.filter { ending.contains($0.unit) }).subtracting(ports(new.ports))
-    let unprotected: Set<String> = ports(closed).subtracting(silent)
+    let silent = ports(closed.filter { ending.contains($0.unit) }).subtracting(ports(new.ports))
+    let unprotected = ports(closed).subtracting(silent)
       .subtracting(ports(ClosedPorts.all(of: new, rules: rules)))
     let packages = { (verb: String, manifest: BundleManifest, other: BundleManifest?) -> ChangeMeaning? in
       let names = manifest.host.packages.filter { other?.host.packages.contains($0) != true }

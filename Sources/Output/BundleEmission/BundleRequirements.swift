@@ -199,7 +199,7 @@ struct BundleRequirements {
     return membership.initialPeers.filter { $0.node != node.name.value }.flatMap { voter in
       voter.endpoints.compactMap { endpoint in
         let port = endpoint.port
-        let isForPeers = port.scopes.contains { $0.value == .peers }
+        let isForPeers = port.isForPeers(like: node)
         guard isForPeers || port.transport == .tcp && countedGroups.contains(group) else { return nil }
         var peer = BundleManifest.Peer(
           node: voter.node.description, host: endpoint.address?.description ?? voter.hostName + domain,
@@ -257,13 +257,13 @@ extension Node {
   public func portRows(of service: Service) -> [BundleManifest.Port] {
     service.ports.map { port in
       let address = port.network.flatMap { network in
-        addresses.first { $0.network.name.value == network.value }
+        allAddresses.first { $0.network.name.value == network.value }
       }
       // A manifest has the `host` of a probe at its port, where the node demands an address of its own.
       let asked: BundleManifest.Probe? = [service.health.ready, service.health.live].compactMap {
         $0.map { BundleManifest.Probe($0) }
       }.first { (probe: BundleManifest.Probe) -> Bool in
-        addresses.contains { $0.address.value.description == probe.address }
+        allAddresses.contains { $0.address.value.description == probe.address }
           && probe.port?.number == Int(port.number.value.value)
           && probe.port?.transport == port.transport.rawValue
       }
@@ -271,6 +271,8 @@ extension Node {
         transport: port.transport.rawValue, number: Int(port.number.value.value),
         address: address?.address.value.description ?? asked?.address, unit: service.unit)
       row.socket = port.socket?.unit
+      row.lastNumber = port.lastNumber.map { Int($0.value) }
+      row.isAddressUnmanaged = unmanagedAddresses.contains { $0.address.value.description == row.address }
       return row
     }
   }

@@ -37,6 +37,7 @@ struct NetworkModule {
     set.add("useNetworkd", to: .boolean(true), .standard("nixos.networkd"))
     set.add("useDHCP", strongDefault: .boolean(false), .standard("nixos.networkd"))
     set.add("nftables", "enable", flag: true, .standard("nixos.firewall"))
+    set.add("nftables", "tables", "imagegen-unmanaged", set: Firewall(node).unmanagedAddressTable)
     set.add("firewall", set: Firewall(node).options(&report), startsGroup: true)
     set.add("hosts", set: hosts, startsGroup: true)
     return set

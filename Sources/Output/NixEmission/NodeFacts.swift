@@ -17,7 +17,9 @@ struct NodeFacts: Hashable, Sendable {
 
   /// A port has the same form as in the profile: `http: {tcp: 80}`.
   private static func member(for port: Port) -> JSONValue.Member {
-    let number = JSONValue.Member(port.transport.rawValue, .integer(Int(port.number.value.value)))
+    let number = JSONValue.Member(
+      port.transport.rawValue,
+      port.isRange ? .string(port.range.description) : .integer(Int(port.number.value.value)))
     return JSONValue.Member(port.name.value.description, .object([number]))
   }
 }

@@ -4,7 +4,7 @@ public import FleetModel
 extension Node {
   /// Where ssh reaches a machine that has no system yet: `access.ssh`, or else the static address.
   var installationHost: String {
-    guard !access.namesHost, let address = sshAddress ?? addresses.first?.address.value else {
+    guard !access.namesHost, let address = installerSSHAddress ?? addresses.first?.address.value else {
       return access.sshHost.value
     }
     return address.description

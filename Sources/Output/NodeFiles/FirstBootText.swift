@@ -72,7 +72,7 @@ struct FirstBootText {
       let group = membership.group
       let service = node.services.first { $0.name.value == group.service.value }
       let ports = (service?.ports ?? []).filter { port in
-        port.transport == .tcp && port.scopes.contains { $0.value == .peers }
+        port.transport == .tcp && !port.isRange && port.isForPeers(like: node)
       }
       guard !ports.isEmpty, !membership.initialPeers.isEmpty else { return nil }
       let voters = membership.initialPeers.map { peer -> [String] in
@@ -81,7 +81,7 @@ struct FirstBootText {
         guard peer.node == node.name.value else { return named }
         return named
           + ports.compactMap { port in
-            let own = node.addresses.first { $0.network.name.value == port.network?.value }
+            let own = node.allAddresses.first { $0.network.name.value == port.network?.value }
             return own.map { "\($0.address.value.bracketed):\(port.number.value)" }
           }
       }

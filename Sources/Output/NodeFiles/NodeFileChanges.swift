@@ -16,9 +16,14 @@ extension NodeFiles {
       return .all([meaning, leftData(of: change, on: node)].compactMap(\.self))
     }
     if let path = change.path(below: "files").flatMap({ TargetPath("/" + $0) }) {
-      return (NodeUnits.hasHeader(path, on: node) ? onlyComments(change) : nil)
+      let meaning =
+        (NodeUnits.hasHeader(path, on: node) ? onlyComments(change) : nil)
         ?? SystemFiles(node: node).meaning(of: path.description)
         ?? NodeUnits.meaning(ofFile: path, change.kind, on: node)
+      guard path.description == NodeFirewall.path, let formerRules = change.former.bytes(of: change.path),
+        let widening = NodeFirewall(node)?.widening(since: formerRules)
+      else { return meaning }
+      return .all([meaning, widening])
     }
     if let path = change.path(below: "extra-files").flatMap({ TargetPath("/" + $0) }) {
       if path == node.access.consolePassword?.path {

@@ -109,7 +109,7 @@ public enum FleetPage {
     return facts.services.flatMap { service, _ in
       service.ports.map { port -> [HTML.Cell] in
         [
-          .code("\(port.transport.rawValue)/\(port.number.value)"),
+          .code("\(port.transport.rawValue)/\(port.range)"),
           .words("\(service.name.value) \(port.name.value)"),
           .words(port.intendedCallers),
           .words(RunbookFacts.names(nodes[service.name.value] ?? [])),

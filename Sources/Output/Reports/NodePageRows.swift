@@ -14,7 +14,7 @@ struct NodePageRows {
       case .distribution(let id, let version): "\(id) \(version)"
       }
     let addresses =
-      node.links.flatMap(\.addresses).map { "\($0.address.value) (\($0.network.name.value))" }
+      node.allAddresses.map { "\($0.address.value) (\($0.network.name.value))" }
       + node.links.flatMap(automatic)
     let ports = node.services.flatMap(\.ports)
     let open = ports.count { PortReach(of: $0, on: node).includesOtherMachines }
@@ -118,7 +118,7 @@ struct NodePageRows {
       service.ports.map { port -> [HTML.Cell] in
         let reach = PortReach(of: port, on: node)
         return [
-          .code("\(port.transport.rawValue)/\(port.number.value)"),
+          .code("\(port.transport.rawValue)/\(port.range)"),
           .words("\(service.name.value) \(port.name.value)"),
           .words(port.intendedCallers),
           .words(reach.callers),
@@ -140,7 +140,13 @@ struct NodePageRows {
   }
 
   var links: [[HTML.Cell]] {
-    node.links.map { link in
+    let unmanaged = node.unmanagedAddresses.map { item -> [HTML.Cell] in
+      [
+        .code(item.network.name.value.description), .words("configured by something else"),
+        .words("\(item.address.value)/\(item.prefix) (\(item.network.name.value))"),
+      ]
+    }
+    let managed = node.links.map { link -> [HTML.Cell] in
       [
         .code(link.name.value.description), .words(hardware(link.kind)),
         .words(
@@ -149,6 +155,7 @@ struct NodePageRows {
             .joined(separator: ", ")),
       ]
     }
+    return managed + unmanaged
   }
 
   var disk: [[HTML.Cell]] {

@@ -7,9 +7,11 @@ struct PortReach {
   private let port: Port
   private let enforcement: PortEnforcement
   private let openings: [PortAccess.Opening]
+  private let unmanagedAddresses: [LinkAddress]
 
   init(of port: Port, on node: Node) {
     self.port = port
+    unmanagedAddresses = node.unmanagedAddresses
     enforcement = node.enforcement(of: port)
     openings = enforcement == .firewall ? PortAccess.openings(for: port, on: node) : []
   }
@@ -20,7 +22,11 @@ struct PortReach {
   var callers: String {
     guard includesOtherMachines else { return "this node" }
     guard !includesEveryone else { return "everyone" }
-    return Set(openings.compactMap { $0.callers?.description }).sorted().abridged(to: RunbookFacts.listLimit)
+    let descriptions = openings.map { opening in
+      (opening.callers?.description ?? "everyone")
+        + (unmanagedNetwork(of: opening).map { " through \($0)" } ?? "")
+    }
+    return Set(descriptions).sorted().abridged(to: RunbookFacts.listLimit)
   }
 
   /// The text of the column "Enforced by".
@@ -33,13 +39,19 @@ struct PortReach {
     }
   }
 
-  private var includesEveryone: Bool { enforcement == .unenforced || openings.contains { $0.callers == nil } }
+  private var includesEveryone: Bool {
+    enforcement == .unenforced || openings.contains { $0.callers == nil && unmanagedNetwork(of: $0) == nil }
+  }
+
+  private func unmanagedNetwork(of opening: PortAccess.Opening) -> Name? {
+    unmanagedAddresses.first { $0.address.value == opening.destination }?.network.name.value
+  }
 }
 
 extension Port {
   /// The port's `from` and `network`, as the profile states them.
   var intendedCallers: String {
-    let callers = scopes.map(\.value.rawValue).joined(separator: ", ")
+    let callers = scopes.map(\.value.description).joined(separator: ", ")
     guard let network else { return callers }
     return "\(callers) in \(network.value)"
   }

@@ -109,7 +109,7 @@ struct RunbookOverview {
       facts.services.map { service, _ in
         [
           service.name.value.description, service.isFilesOnly ? "none" : "`\(service.startedUnit)`",
-          service.ports.map { "\($0.name.value) \($0.transport.rawValue)/\($0.number.value)" }
+          service.ports.map { "\($0.name.value) \($0.transport.rawValue)/\($0.range)" }
             .joined(separator: ", "),
           service.dependencies.map { "\($0.service.value) \($0.point.rawValue)" }
             .joined(separator: ", "),

@@ -1,3 +1,4 @@
+public import Artifacts
 internal import Bundles
 internal import Diagnostics
 public import FleetModel
@@ -30,17 +31,30 @@ public struct NodeFirewall {
   public var lines: [String] {
     let access = access
     let closing = Port.TransportProtocol.allCases.compactMap { transport -> String? in
-      let numbers: [PortNumber] = access.closed(transport)
-      guard !numbers.isEmpty else { return nil }
-      return ClosedPorts.rule(transport.rawValue, numbers.map { Int($0.value) })
+      let ports = access.closed(transport)
+      return ports.isEmpty ? nil : ClosedPorts.rule(transport.rawValue, ports.map(\.numbers))
     }
-    let rules = ["iifname \"lo\" accept", "ct state established,related accept"] + access.lines + closing
+    let rules =
+      ["iifname \"lo\" accept"] + access.unmanagedAddressGuards + ["ct state established,related accept"]
+      + access.lines + closing
     var chains: [String] = Self.chain("input", priority: "filter", rules)
     // A packet whose destination is translated, as for a container's published port, never reaches the input hook.
     if !closing.isEmpty {
       chains += Self.chain("prerouting", priority: "dstnat - 10", ["fib daddr type != local accept"] + rules)
     }
     return ["table inet imagegen", "delete table inet imagegen", "table inet imagegen {"] + chains + ["}"]
+  }
+
+  /// Returns the opening of the ports that admit more callers than under the former file, or `nil` if none do.
+  public func widening(since formerFile: [UInt8]) -> ChangeMeaning? {
+    var (former, next) = (FirewallRuleSummary(), FirewallRuleSummary())
+    former.addRules(String(decoding: formerFile, as: UTF8.self))
+    let access = access
+    next.addRules(access.lines.joined(separator: "\n"))
+    for transport in Port.TransportProtocol.allCases {
+      next.admitEveryone(to: PortSet((access.open[transport] ?? []).map(\.value), transport: transport))
+    }
+    return next.widening(of: former.closedPorts, since: former)
   }
 
   private static func chain(_ hook: String, priority: String, _ rules: [String]) -> [String] {

@@ -1,13 +1,14 @@
+public import Artifacts
 public import Diagnostics
 public import FleetModel
 
 /// Who may reach the ports of a node's services: what `clients` may reach is open, what `peers` may reach
-/// is open to the blocks of the node's networks, `local` stays closed.
+/// is open to the blocks of the node's networks, an address or a prefix admits that source, `local` stays closed.
 ///
 /// A port bound to one network is open on the node's address there alone.
 public struct PortAccess {
   /// Ports that everyone may reach at all addresses.
-  public private(set) var open: [Port.TransportProtocol: [Sourced<PortNumber>]] = [:]
+  public private(set) var open: [Port.TransportProtocol: [Sourced<PortRange>]] = [:]
   /// Ports that nobody can be told from others for.
   public private(set) var report = Report()
   private let node: Node
@@ -28,7 +29,7 @@ public struct PortAccess {
       let scopes = port.scopes.map(\.value)
       if scopes.contains(.clients) {
         if port.network == nil {
-          open[port.transport, default: []].append(port.number)
+          open[port.transport, default: []].append(Sourced(port.range, port.number.origin))
         } else {
           for address in addresses(of: port) { rules.add(port, to: address) }
           // An address that is not known yet cannot be named.
@@ -36,17 +37,37 @@ public struct PortAccess {
             rules.add(port, width: item.method.value.width(in: item.network))
           }
         }
-      } else if scopes.contains(.peers) {
-        addPeers(port)
+      } else {
+        if scopes.contains(.peers) { addPeers(port) }
+        for source in port.sources { addSource(source.value, to: port) }
       }
     }
   }
 
   /// The services' ports that are not `open`, in order.
-  public func closed(_ transport: Port.TransportProtocol) -> [PortNumber] {
-    let all: [PortNumber] = node.services.flatMap(\.ports).filter { $0.transport == transport }.map(
-      \.number.value)
-    return Set(all).subtracting((open[transport] ?? []).map(\.value)).sorted()
+  public func closed(_ transport: Port.TransportProtocol) -> [PortSet.Member] {
+    let all = node.services.flatMap(\.ports).filter { $0.transport == transport }.map(\.range)
+    let openRanges = (open[transport] ?? []).map(\.value)
+    return PortSet(all, transport: transport).subtracting(PortSet(openRanges, transport: transport)).members
+  }
+
+  /// Rules of nft(8) that close the ports at an unmanaged address on every interface but the one that has the address.
+  ///
+  /// Linux accepts a packet for any of its addresses on any interface, and a neighbour can forge a source address.
+  public var unmanagedAddressGuards: [String] {
+    node.unmanagedAddresses.flatMap { address in
+      Port.TransportProtocol.allCases.compactMap { transport -> String? in
+        let ranges = node.services.flatMap(\.ports).filter { port in
+          port.transport == transport
+            && (port.network.map { $0.value == address.network.name.value } ?? !port.isForClients)
+        }.map(\.range)
+        guard !ranges.isEmpty else { return nil }
+        let family = address.address.value.width == 128 ? "ip6" : "ip"
+        let ports = PortSet(ranges, transport: transport).nftablesSet
+        return
+          "\(family) daddr \(address.address.value) \(transport.rawValue) dport \(ports) fib daddr . iif type != local drop"
+      }
+    }
   }
 
   /// Rules of nft(8) that accept what only some may reach, one a line.
@@ -55,21 +76,23 @@ public struct PortAccess {
   /// A port that other hosts may reach.
   public struct Opening {
     public let transport: Port.TransportProtocol
-    public let number: PortNumber
+    public let range: PortRange
     /// `nil` for everyone.
     public let callers: AddressBlock?
     public let isIPv6: Bool
+    /// The node's address at which the port is open, or `nil` for all.
+    public var destination: IPAddress?
   }
 
   /// All that another firewall has to admit.
   public var openings: [Opening] {
     let families: [Bool] =
-      node.addresses.isEmpty ? [false] : node.addresses.map { $0.address.value.width == 128 }
+      node.allAddresses.isEmpty ? [false] : node.allAddresses.map { $0.address.value.width == 128 }
     var found: [Opening] = []
     for transport in Port.TransportProtocol.allCases {
-      for number in open[transport] ?? [] {
+      for range in open[transport] ?? [] {
         found += families.map {
-          Opening(transport: transport, number: number.value, callers: nil, isIPv6: $0)
+          Opening(transport: transport, range: range.value, callers: nil, isIPv6: $0)
         }
       }
     }
@@ -86,7 +109,7 @@ public struct PortAccess {
           NodeUnitRules.openToAll,
           "the firewall cannot identify peers of \(port.name.value): \(node.name.value) has no address",
           at: port.number.span, help: "add `addresses` to the node", node: node.name.value.description))
-      open[port.transport, default: []].append(port.number)
+      open[port.transport, default: []].append(Sourced(port.range, port.number.origin))
       return
     }
     for item in automatic(of: port) {
@@ -95,7 +118,8 @@ public struct PortAccess {
       rules.add(port, from: block.map(Source.block), width: item.method.value.width(in: item.network))
     }
     for address in addresses(of: port) {
-      let destination = port.network == nil ? nil : address
+      // The hosts of an unmanaged network are admitted only at the address that `unmanagedAddressGuards` protects.
+      let destination = port.network == nil && address.network.isManaged ? nil : address
       if let block = address.network.block?.value {
         for block in [block] + address.network.routed {
           rules.add(port, from: .block(block), of: address.address.value, to: destination)
@@ -104,7 +128,7 @@ public struct PortAccess {
       }
       let peers = (node.hosts.map(\.address.value) + node.neighbours).filter { peer in
         peer != address.address.value && peer.width == address.address.value.width
-          && !node.addresses.contains { $0.network.block?.value.contains(peer) ?? false }
+          && !node.allAddresses.contains { $0.network.block?.value.contains(peer) ?? false }
       }
       if peers.isEmpty {
         report.add(openToAll(port, in: address.network))
@@ -114,6 +138,20 @@ public struct PortAccess {
         rules.add(port, from: .address(peer), of: address.address.value, to: destination)
       }
     }
+  }
+
+  private mutating func addSource(_ block: AddressBlock, to port: Port) {
+    let width = block.base.width
+    let source: Source = block.prefix == width ? .address(block.base) : .block(block)
+    let destinations =
+      port.network == nil
+      ? node.unmanagedAddresses.filter { $0.network.block?.value.covers(block) == true }
+      : addresses(of: port).filter { $0.address.value.width == width }
+    for address in destinations { rules.add(port, from: source, to: address.address.value, width: width) }
+    let isAtAnyAddress =
+      port.network == nil
+      ? destinations.isEmpty : automatic(of: port).contains { $0.method.value.width(in: $0.network) == width }
+    if isAtAnyAddress { rules.add(port, from: source, width: width) }
   }
 
   private func openToAll(_ port: Port, in network: Network) -> Diagnostic {
@@ -132,8 +170,8 @@ public struct PortAccess {
 
   /// The node's addresses that a port is reached at.
   private func addresses(of port: Port) -> [LinkAddress] {
-    guard let network = port.network?.value else { return node.addresses }
-    return node.addresses.filter { $0.network.name.value == network }
+    guard let network = port.network?.value else { return node.allAddresses }
+    return node.allAddresses.filter { $0.network.name.value == network }
   }
 
   private enum Source: Hashable {
@@ -170,7 +208,7 @@ public struct PortAccess {
       }
     }
 
-    private var lines: [Line: Set<PortNumber>] = [:]
+    private var lines: [Line: Set<PortRange>] = [:]
     private var order: [Line] = []
     private(set) var origin: Origin?
 
@@ -198,22 +236,23 @@ public struct PortAccess {
       let line = Line(
         source: source, destination: destination, isIPv6: width == 128, transport: port.transport)
       if lines[line] == nil { order.append(line) }
-      lines[line, default: []].insert(port.number.value)
+      lines[line, default: []].insert(port.range)
       origin = origin ?? port.number.origin
     }
 
     var openings: [Opening] {
       order.flatMap { line -> [Opening] in
-        (lines[line] ?? []).sorted().map {
-          Opening(transport: line.transport, number: $0, callers: line.source?.callers, isIPv6: line.isIPv6)
+        (lines[line] ?? []).sorted { ($0.first, $0.last) < ($1.first, $1.last) }.map {
+          Opening(
+            transport: line.transport, range: $0, callers: line.source?.callers, isIPv6: line.isIPv6,
+            destination: line.destination)
         }
       }
     }
 
     var texts: [String] {
       order.map { line in
-        let ports = (lines[line] ?? []).sorted().map(\.description).joined(separator: ", ")
-        return "\(line.text) { \(ports) } accept"
+        "\(line.text) \(PortSet(Array(lines[line] ?? []), transport: line.transport).nftablesSet) accept"
       }
     }
   }

@@ -47,7 +47,7 @@ extension Node {
         let network = port.network.map { "@\($0.value)" } ?? ""
         return
           "\(service.name.value).\(port.name.value) \(port.transport.rawValue)/\(port.number.value)\(network) "
-          + port.scopes.map(\.value.rawValue).joined(separator: ",")
+          + port.scopes.map(\.value.description).joined(separator: ",")
       }
     }
   }

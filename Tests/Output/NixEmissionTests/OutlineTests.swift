@@ -1,3 +1,4 @@
+import Artifacts
 import Testing
 
 @testable import NixEmission
@@ -32,7 +33,7 @@ import Testing
       outline.string(at: ["networking", "firewall", "extraInputRules"])?.hasSuffix("53 accept\n") == true)
     #expect(outline.values.count == 4)
     #expect(outline.others.isEmpty)
-    #expect(FirewallPorts(in: outline).open == ["tcp 2379", "tcp 2380", "udp 53"])
+    #expect(FirewallPorts(in: outline).open.names == ["tcp 2379", "tcp 2380", "udp 53"])
   }
 
   @Test(

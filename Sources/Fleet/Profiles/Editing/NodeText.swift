@@ -63,7 +63,7 @@ public struct NodeText {
   public func words(at path: [String]) -> Sourced<[String]>? {
     let start: (node: YAMLNode, rest: ArraySlice<String>) = own.descent(path)
     if start.node.isUnset { return Sourced([], start.node.origin) }
-    let links: [YAMLNode] = composed.linkNodes.map { $0.node }
+    let links: [YAMLNode] = composed.addressHolders
     let found: [YAMLNode] =
       switch path[0] {
       case "roles": [own.value(at: path)].compactMap { $0 }

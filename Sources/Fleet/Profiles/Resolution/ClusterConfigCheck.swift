@@ -55,8 +55,9 @@ enum ClusterConfigCheck {
           help: "add a join step to \(service), or remove the group from the list"))
     }
     let port = raft?.value.description ?? "raft"
-    guard context.ports[service]?.keys.contains(where: { $0.description == port }) != true else {
-      return Report()
+    if let declared = Name(port).flatMap({ context.ports[service]?[$0] }) {
+      guard declared.isRange else { return Report() }
+      return Report(declared.rangeError(for: "cluster-config", at: raft?.span ?? name.span))
     }
     return Report(
       Diagnostic(

@@ -10,7 +10,7 @@ extension Evaluation {
 
   /// Returns the way to a peer's port, or `nil` if the port is closed to this node or its address is unknown.
   private func endpoint(for port: Port, on peer: NodeEntry) -> Membership.Endpoint? {
-    guard !port.isLoopback, isAdmittedByFirewall(of: peer, at: port) else { return nil }
+    guard !port.isLoopback, !port.isRange, isAdmittedByFirewall(of: peer, at: port) else { return nil }
     let nameRoute = commonNetwork(with: peer, wanted: peerNetworks[peer.name.value]?.value)
     guard let network = port.network?.value, network != nameRoute?.network.name.value else {
       return Membership.Endpoint(port: port)
@@ -21,9 +21,10 @@ extension Evaluation {
   }
 
   /// Returns whether a peer's firewall lets this node connect to a port.
-  private func isAdmittedByFirewall(of peer: NodeEntry, at port: Port) -> Bool {
+  func isAdmittedByFirewall(of peer: NodeEntry, at port: Port) -> Bool {
     let scopes = port.scopes.map(\.value)
     guard peer.hasFirewall, !scopes.contains(.clients) else { return true }
+    if entry.addresses.contains(where: { port.hasSource(containing: $0.address.value) }) { return true }
     guard scopes.contains(.peers) else { return false }
     // A firewall admits the networks of its node, or everyone if the node has none.
     let hasNetworks = !peer.addresses.isEmpty || !peer.automatic.isEmpty

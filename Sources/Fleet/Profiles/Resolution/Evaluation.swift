@@ -306,6 +306,7 @@ struct Evaluation {
       let names = service.ports.map(\.name.value.description)
       return unknown(leading, "port", word, names, declaredUnder: "ports")
     }
+    guard requireSingleNumber(of: port, for: "a reference", at: leading.value.span) else { return nil }
     namedPorts.insert(port.name.value)
     if leading.key == "listen" { listenPorts.insert(port.name.value) }
     if leading.key == "port" { return .integer(Sourced(Int(port.number.value.value), origin)) }
@@ -377,7 +378,10 @@ struct Evaluation {
     }
     var words = names(of: entry)
     words.port = port?.number.value.description
-    if let port, Reference.form(form.value, has: "port") { namedPorts.insert(port.name.value) }
+    if let port, Reference.form(form.value, has: "port") {
+      guard requireSingleNumber(of: port, for: "{port}", at: form.span) else { return nil }
+      namedPorts.insert(port.name.value)
+    }
     if port?.isLoopback ?? false {
       words.address = "127.0.0.1"
     } else if let own = entry.addresses.first(where: { network == nil || $0.network == network }) {

@@ -205,7 +205,7 @@ public struct FleetResolution {
     entry.roles = shared(node.roles.map(\.value))
     entry.services = shared(node.services.map(\.value))
     if sources.hasBuildSteps { stepTwins.add(node) }
-    for (_, link) in node.linkNodes {
+    for link in node.addressHolders {
       if let mac = link.sourced("mac", MACAddress.init) { entry.macs.append(mac) }
       entry.macs += link.list("bond", MACAddress.init)
       var known: Set<Name> = []
@@ -220,6 +220,11 @@ public struct FleetResolution {
             NodeEntry.Address(
               network: network.value, address: Sourced(value, address.origin),
               prefix: prefix.map { UInt8(clamping: $0) }, isFurther: !known.insert(network.value).inserted))
+        case .automatic(let method) where context.fleet.networks[network.value]?.isManaged == false:
+          report.add(
+            UnmanagedNetworks.error(
+              for: Sourced(method, address.origin), of: node.name.value, in: network.value))
+          incomplete.insert(file.name)
         case .automatic(let method):
           entry.automatic.append(
             NodeEntry.AutomaticAddress(network: network.value, method: Sourced(method, address.origin)))
@@ -280,6 +285,9 @@ public struct FleetResolution {
       }
       guard let port = unbound.min(by: { $0.name.value < $1.name.value }), let network = port.network
       else { continue }
+      let alternative =
+        context.fleet.networks[network.value]?.isManaged == false
+        ? "" : "; if a VPN or something else configures it, also set `managed: false` in the network"
       report.add(
         Diagnostic(
           MeaningRules.unknownNetwork,
@@ -288,7 +296,8 @@ public struct FleetResolution {
           related: network.span.map {
             [Label("port \(port.name.value) is bound to that network here", at: $0)]
           } ?? [],
-          help: "add an address in that network to \(entry.name.value)", node: entry.name.value.description))
+          help: "add an address in that network to \(entry.name.value)" + alternative,
+          node: entry.name.value.description))
       incomplete.insert(entry.name.value)
     }
   }
@@ -330,7 +339,7 @@ public struct FleetResolution {
       for port in facts.ports {
         let declared = context.ports[service.value]?[port.name.value]
         let isSame =
-          port.number.value == declared?.number.value && port.network?.value == declared?.network?.value
+          port.range == declared?.range && port.network?.value == declared?.network?.value
           && port.scopes.map(\.value) == declared?.scopes.map(\.value)
         if !isSame { entry.portOverrides[service.value, default: [:]][port.name.value] = port }
       }

@@ -8,7 +8,7 @@ public enum MeaningRules {
     unresolvablePeer,
     peerList, noGroup, payloadMissing, payloadDigest, conflictingDelivery, duplicateDisk,
     settingWithoutService, clusterConfig,
-    wrongDisk, payloadUnusable,
+    wrongDisk, payloadUnusable, UnmanagedNetworks.rule,
   ]
 
   static let unknownService = Rule(

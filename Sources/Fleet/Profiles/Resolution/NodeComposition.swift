@@ -211,4 +211,9 @@ struct ComposedNode: Sendable {
     let entries = tree.entries.filter { $0.key == "mac" || $0.key == "addresses" }
     return [(name, YAMLNode(content: .mapping(entries), span: mac.span))]
   }
+
+  /// The mappings that may have `addresses`: the links, and beside `links` the node itself.
+  var addressHolders: [YAMLNode] {
+    linkNodes.map(\.node) + (tree["links"] != nil && tree["addresses"] != nil ? [tree] : [])
+  }
 }

@@ -112,6 +112,7 @@ public struct NodeResolution {
       node.firstBoot.isEnabled = Sourced(false, .standard("flake"))
     }
     node.links = links()
+    node.unmanagedAddresses = unmanagedAddresses()
     node.disk = settings.disk(isOpen: context.awaitsHardware)
     node.disk?.isForNixOS = composed.isNixOS
     node.ownDisks = settings.ownDisks
@@ -123,6 +124,7 @@ public struct NodeResolution {
     node.netboot = settings.netboot
     node.power = settings.power
     node.sysctl = settings.sysctl
+    if !context.fleet.hasOwnFlake { UnmanagedNetworks.allowEarlyBinding(on: &node) }
     node.kernelModules = tree["kernel"]?.list("modules") { $0 } ?? []
     node.bootModules = tree["kernel"]?.list("boot-modules") { $0 } ?? []
     node.kernelArguments = tree["kernel"]?.list("arguments") { $0 } ?? []
@@ -327,11 +329,11 @@ public struct NodeResolution {
   // MARK: Network
 
   private func links() -> [Link] {
-    let written: [Link] = composed.linkNodes.map { name, node in
+    let written: [Link] = composed.linkNodes.compactMap { name, node in
       var addresses: [LinkAddress] = []
       var automatic: [Link.AutomaticAddress] = []
       for (network, address) in node.nodeAddresses {
-        guard let known = context.fleet.networks[network.value] else { continue }
+        guard let known = context.fleet.networks[network.value], known.isManaged else { continue }
         switch address.value {
         case .fixed(let value, let prefix):
           addresses.append(
@@ -360,9 +362,21 @@ public struct NodeResolution {
         }
       var link = Link(name: name, kind: kind, addresses: addresses, mtu: mtu)
       link.automatic = automatic
+      guard tree["links"] == nil, context.fleet.networks[name.value]?.isManaged == false else { return link }
+      // The one link of a node without `links` is named after its first managed network.
+      if link.networks.isEmpty, case .unmanaged = kind { return nil }
+      let managed = node.named("addresses").first { context.fleet.networks[$0.name.value]?.isManaged == true }
+      link.name = managed?.name ?? name
       return link
     }
     return LinkSizes.completed(written)
+  }
+
+  private func unmanagedAddresses() -> [LinkAddress] {
+    entry.addresses.compactMap { item in
+      guard let network = context.fleet.networks[item.network], !network.isManaged else { return nil }
+      return LinkAddress(network: network, address: item.address, ownPrefix: item.prefix.map(Int.init))
+    }
   }
 
   /// An evaluation without a service, which tells how this node reaches others.
@@ -399,8 +413,10 @@ public struct NodeResolution {
     }
     let evaluation = networkEvaluation
     return names.sorted().compactMap { name in
+      let wanted = peerNetworks[name]?.value
       guard let peer = context.entry(name),
-        let common = evaluation.commonNetwork(with: peer, wanted: peerNetworks[name]?.value),
+        let common = evaluation.commonNetwork(with: peer, wanted: wanted)
+          ?? (namedPeers.contains(name) ? evaluation.publicNetwork(of: peer, wanted: wanted) : nil),
         common.network.names.value == .hostsFile, let address = peer.address(in: common.network.name.value)
       else { return nil }
       let host = peer.host.value

@@ -87,6 +87,11 @@ extension Evaluation {
             declaredUnder: "ports")))
       return nil
     }
+    if Reference.form(form.value, has: "port"),
+      !requireSingleNumber(of: declared, for: "a reference", at: portNode.span)
+    {
+      return nil
+    }
     if self.service.references[service] == nil { self.service.references[service] = [] }
     var words = names(of: peer)
     words.port = declared.number.value.description
@@ -107,17 +112,19 @@ extension Evaluation {
       return nil
     }
     let wanted = network?.value ?? declared.network?.value
-    guard let common = commonNetwork(with: peer, wanted: wanted) else {
+    let shared = commonNetwork(with: peer, wanted: wanted)
+    guard let common = shared ?? publicNetwork(of: peer, wanted: wanted) else {
       _ = unreachable(
         """
         \(peer.name.value) and \(entry.name.value) \
         \(wanted.map { "are not both in network \($0)" } ?? "have no common network")
         """,
-        at: form.span ?? portNode.span,
-        help: "give the nodes addresses in a common network, or their networks the same `site`")
+        at: form.span ?? portNode.span, help: helpForReaching(peer, wanted: wanted))
       return nil
     }
-    guard isOpen(declared, of: service, to: peer, at: portNode) else { return nil }
+    guard isOpen(declared, of: service, to: peer, at: portNode),
+      shared != nil || isOpenToInternet(declared, of: service, on: peer, at: portNode)
+    else { return nil }
     if let address = common.address {
       words.address = address.bracketed
       if needsAddress || common.network.names.value == .hostsFile {
@@ -137,7 +144,10 @@ extension Evaluation {
       namedPeers.insert(peer.name.value)
       if let bound = declared.network, !name(peer, in: bound, at: form.span ?? portNode.span) { return nil }
     }
-    if needsName, common.network.names.value == .dns, common.network.dns.isEmpty {
+    // A VPN brings its own name servers, and a public name is resolved by those of this node's networks.
+    if needsName, common.network.names.value == .dns, common.network.dns.isEmpty, common.network.isManaged,
+      shared != nil
+    {
       _ = unreachable(
         """
         cannot resolve the name of \(peer.name.value): network \(common.network.name.value) uses DNS \
@@ -165,12 +175,26 @@ extension Evaluation {
   mutating func isOpen(_ port: Port, of service: Name, to peer: NodeEntry, at node: YAMLNode) -> Bool {
     guard peer.name.value != entry.name.value else { return true }
     let isClosed = peer.hasFirewall && port.scopes.allSatisfy { $0.value == .local }
-    guard port.isLoopback || isClosed else { return true }
+    guard port.isLoopback || isClosed else { return isAmongSources(port, of: service, on: peer, at: node) }
     _ = unreachable(
       port.isLoopback
         ? "port \(port.name.value) of \(service) only accepts connections from its own node"
         : "the firewall closes port \(port.name.value) of \(service) to other nodes",
       at: node.span, help: "set `from: [peers]` for this port")
+    return false
+  }
+
+  /// Returns whether a port that admits only certain addresses may admit this node, and reports an error if not.
+  private mutating func isAmongSources(_ port: Port, of service: Name, on peer: NodeEntry, at node: YAMLNode)
+    -> Bool
+  {
+    // The profile does not say which address the peer sees behind NAT or with DHCP.
+    guard !port.sources.isEmpty, entry.automatic.isEmpty,
+      commonNetwork(with: peer, wanted: port.network?.value) != nil, !isAdmittedByFirewall(of: peer, at: port)
+    else { return true }
+    _ = unreachable(
+      "the firewall closes port \(port.name.value) of \(service) to \(entry.name.value)", at: node.span,
+      help: "add `peers` or the address of \(entry.name.value) to the port's `from`")
     return false
   }
 

@@ -12,6 +12,15 @@ extension ServiceResolution {
     return evaluation.entry.addresses.first { $0.network == network }?.address.value
   }
 
+  /// The same for a port in a network with `managed: false`, to which the node's own name need not lead.
+  private func unmanagedAddress(ofPort name: String?) -> IPAddress? {
+    guard let port = evaluation.service.ports.first(where: { $0.name.value.description == name }),
+      !port.isLoopback, let network = port.network?.value,
+      evaluation.context.fleet.networks[network]?.isManaged == false
+    else { return nil }
+    return address(ofPort: name)
+  }
+
   /// The text of a key that takes references, which are held against its grammar once they are replaced.
   mutating func value(_ key: String, of node: YAMLNode, as grammar: ScalarType) -> Sourced<String>? {
     guard let value = node[key], let text = evaluation.text(value) else { return nil }
@@ -26,6 +35,7 @@ extension ServiceResolution {
 
   /// The node's own name stands for its address in a network, where a port for the node alone does not listen.
   func ownHost(forPort name: String?) -> String {
+    if let address = unmanagedAddress(ofPort: name) { return address.bracketed }
     if evaluation.service.existingUnit != nil {
       if let address = address(ofPort: name) { return address.bracketed }
       // NixOS's modules listen on the loopback interface until they are told otherwise.
@@ -56,10 +66,12 @@ extension ServiceResolution {
     return Sourced(port.number.value, word.origin)
   }
 
-  /// Returns the service's port of that name. If there is none, it reports an error at `span`.
+  /// Returns the service's port of that name. If there is none, or it is a range, it reports an error at `span`.
   mutating func port(named name: String, at span: Span) -> Port? {
     let ports = evaluation.service.ports
-    if let port = ports.first(where: { $0.name.value.description == name }) { return port }
+    if let port = ports.first(where: { $0.name.value.description == name }) {
+      return evaluation.requireSingleNumber(of: port, for: "a probe or a step", at: span) ? port : nil
+    }
     let knownNames = ports.map(\.name.value.description)
     evaluation.add(
       Diagnostic(

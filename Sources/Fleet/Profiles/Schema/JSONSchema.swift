@@ -189,6 +189,9 @@ private struct SchemaDefinitions {
 
   private func schema(of scalar: ScalarType) -> JSONValue {
     let canonical = canonicalSchema(of: scalar)
+    if let pattern = scalar.pattern, scalar.jsonType == .integer || !scalar.choices.isEmpty {
+      return anyOf([canonical, .object(["type": .string("string"), "pattern": .string(pattern)])])
+    }
     if scalar.isArgument { return anyOf([canonical, Self.reference("literal")]) }
     guard !scalar.aliases.isEmpty else { return canonical }
     let words = scalar.aliases.keys.sorted()

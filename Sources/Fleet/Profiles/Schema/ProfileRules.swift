@@ -14,6 +14,7 @@ public enum ProfileRules {
       olderValue, literalPlaceholder, ignoredFile, unusedService, unknownDistribution,
       unusableModule,
     ] + IntentRules.all + OutageRules.all + SecretValueRules.all + OwnSystemRules.all + InputRules.all
+    + PortRules.all
 
   static let unknownKey = Rule(
     "PR020", "unknown-key",

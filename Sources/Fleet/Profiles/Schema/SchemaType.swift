@@ -28,7 +28,8 @@ struct ScalarType: Sendable {
   let expected: String
   /// How editors see it.
   let jsonType: JSONType
-  /// An ECMA-262 pattern for editors; the check itself is `accepts`.
+  /// An ECMA-262 pattern for editors; the check itself is `accepts`. In a type with `choices`, or of integers, it
+  /// describes the texts that are accepted besides those.
   let pattern: String?
   /// The words there are, where they are few.
   let choices: [String]

@@ -75,7 +75,7 @@ final class UnitPlan {
         return false
       }
       return !new.manifest.ports.contains { port in
-        port.number == oldPort.number && port.transport == oldPort.transport && port.unit == oldPort.unit
+        port.numbers == oldPort.numbers && port.transport == oldPort.transport && port.unit == oldPort.unit
       }
     }
   }

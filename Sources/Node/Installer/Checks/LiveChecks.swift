@@ -6,7 +6,7 @@ internal import InstallerCalls
 final class LiveChecks: NodeCheck {
   func run() throws(InstallerError) {
     let sockets = try ListeningSockets.find(in: tree) { transport, number in
-      manifest.ports.contains { $0.number == number && $0.transport == transport }
+      manifest.ports.contains { Self.port($0, claims: number, transport: transport) }
     }
     checkPorts(against: sockets)
     try checkAddresses()
@@ -31,16 +31,26 @@ final class LiveChecks: NodeCheck {
 
   // MARK: Ports and addresses
 
+  /// Returns whether another program's socket at this number conflicts with a port.
+  ///
+  /// The sockets of UDP clients look like listeners, and Linux numbers them from 32768, so a range tolerates those.
+  private static func port(_ port: BundleManifest.Port, claims number: Int, transport: String) -> Bool {
+    port.contains(number, transport: transport)
+      && (port.lastNumber == nil || transport == "tcp" || number < 32768)
+  }
+
   /// Checks that each port of the release is free, or held by a unit that the release runs or stops.
   private func checkPorts(against sockets: [ListeningSockets.Socket]) {
     guard !sockets.isEmpty else { return }
     let stoppingUnits = findStoppingPackageUnits()
     var reportedPorts: Set<String> = []
     for socket in sockets {
-      let port = manifest.ports.first { $0.number == socket.port && $0.transport == socket.transport }
+      let port = manifest.ports.first { Self.port($0, claims: socket.port, transport: socket.transport) }
       guard let port else { continue }
       // A listener on the loopback interface, such as systemd-resolved, leaves the node's other addresses free.
       if socket.isLoopback, let address = port.address, !Self.isLoopbackOrWildcard(address) { continue }
+      // A program picks free ports from its range, and the firewall leaves the loopback interface alone.
+      if socket.isLoopback, port.lastNumber != nil { continue }
       if inspection.purpose == .nixOSComparison, isHeldByItsNixOSService(socket, port: port) { continue }
       let existingUnits = manifest.units.filter { $0.isExisting && $0.name == port.unit }.map { $0.name }
       let owner = (try? socket.findOwningUnit(among: existingUnits + stoppingUnits, in: tree)) ?? socket.owner
@@ -49,7 +59,7 @@ final class LiveChecks: NodeCheck {
       if owner == "init.scope", activeReleaseHasSocketUnit(for: port) { continue }
       guard reportedPorts.insert("\(port.transport) \(port.number)").inserted else { continue }
       addFinding(
-        .port, "\(port.transport) port \(port.number) is in use by \(owner ?? "a process without a unit")",
+        .port, "\(port.transport) port \(socket.port) is in use by \(owner ?? "a process without a unit")",
         subject: port.unit,
         help: owner == nil
           ? "stop that process, or use another port for the service"
@@ -109,7 +119,7 @@ final class LiveChecks: NodeCheck {
     let routes = try tree.read("proc/\(processID)/net/fib_trie", limit: 16 << 20) ?? []
     let interfaces = try tree.read("proc/\(processID)/net/if_inet6", limit: 4 << 20) ?? []
     let localAddresses = MachineAddresses(routes: routes, interfaces: interfaces)
-    for port in manifest.ports {
+    for port in manifest.ports where !port.isAddressUnmanaged {
       guard let address = port.address, !localAddresses.contains(address) else { continue }
       addFinding(
         .address, "no interface has address \(address), which port \(port.number) binds to",

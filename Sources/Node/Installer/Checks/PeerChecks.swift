@@ -93,7 +93,7 @@ final class PeerChecks: NodeCheck {
     guard isRestarted else { return false }
     return active.manifest.ports.contains { port in
       guard port.unit == unitName else { return false }
-      return localSockets.contains { $0.transport == port.transport && $0.port == port.number }
+      return localSockets.contains { port.contains($0.port, transport: $0.transport) }
         || port.transport == "tcp" && canConnect(to: port.address ?? "127.0.0.1", port: port.number)
     }
   }

@@ -20,8 +20,8 @@ struct DroppedPorts {
     let rules = old.readFileIfPossible(at: BundleManifest.Unit.firewallRules, in: tree)
     // Rules that cannot be read may have closed any of the old release's ports.
     let closedPorts = rules.map { ClosedPorts.all(of: old.manifest, rules: $0) } ?? old.manifest.ports
-    ports = closedPorts.filter { port in
-      !new.manifest.ports.contains { $0.number == port.number && $0.transport == port.transport }
+    ports = new.manifest.ports.reduce(closedPorts) { dropped, declared in
+      dropped.flatMap { Self.parts(of: $0, outside: declared) }
     }
     self.tree = tree
     units = new.units.names + new.packageUnits
@@ -35,7 +35,7 @@ struct DroppedPorts {
   @discardableResult
   func requireNoListeners(except exemptUnits: [String] = []) throws(InstallerError) -> [String] {
     let sockets = try ListeningSockets.find(in: tree) { transport, number in
-      ports.contains { $0.number == number && $0.transport == transport }
+      ports.contains { $0.contains(number, transport: transport) }
     }
     var listeners: [String] = []
     for socket in sockets where !socket.isLoopback {
@@ -49,11 +49,23 @@ struct DroppedPorts {
   /// Adds firewall rules that keep the ports closed until the next reload, as it is not yet known where the services listen.
   func close() throws(InstallerError) {
     let rules = ports.map { port in
-      "add rule inet imagegen input " + ClosedPorts.rule(port.transport, [port.number])
+      "add rule inet imagegen input " + ClosedPorts.rule(port.transport, [port.numbers])
     }
     let arguments = [BundleManifest.Unit.firewallProgram, rules.joined(separator: "; ")]
     let status = tree.calls.run(arguments, input: [], outputLimit: 0, milliseconds: 30_000).status
     guard status == 0 else { throw InstallerError(.rolledBack, "nft exited with status \(status)") }
+  }
+
+  /// Returns what remains of a port or a range without the numbers of another.
+  private static func parts(of port: BundleManifest.Port, outside other: BundleManifest.Port)
+    -> [BundleManifest.Port]
+  {
+    guard port.transport == other.transport, port.numbers.overlaps(other.numbers) else { return [port] }
+    var (below, above) = (port, port)
+    below.lastNumber = other.number - 1
+    above.number = other.numbers.upperBound + 1
+    return (port.number < other.number ? [below] : [])
+      + (above.number <= port.numbers.upperBound ? [above] : [])
   }
 
   /// Returns the activation error for a unit that listens on a dropped port.

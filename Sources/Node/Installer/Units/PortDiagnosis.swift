@@ -8,7 +8,7 @@ struct PortDiagnosis {
 
   /// Returns a hint for an error message if the unit listens on none of its TCP ports, or not on the loopback address.
   func findHint(forUnit name: String) -> String? {
-    let ports = release.manifest.ports.filter { $0.unit == name }
+    let ports = release.manifest.ports.filter { $0.unit == name && $0.lastNumber == nil }
     let expectedPorts = ports.filter { $0.transport == "tcp" }.map { $0.number }
     guard context.isRunningSystem, !expectedPorts.isEmpty else { return nil }
     let sockets = ignoringIOErrors { () throws(InstallerError) in

@@ -96,10 +96,9 @@ struct ModuleChange {
       default: options.meaning(of: option) ?? .unclassified(option.prefix(3).joined(separator: "."))
       }
     }
-    if let ports = ChangeMeaning.ports(from: FirewallPorts(in: former).open, to: FirewallPorts(in: next).open)
-    {
-      meanings.append(ports)
-    }
+    let (formerPorts, nextPorts) = (FirewallPorts(in: former), FirewallPorts(in: next))
+    meanings += [.ports(from: formerPorts.open, to: nextPorts.open), nextPorts.widening(since: formerPorts)]
+      .compactMap(\.self)
     if former.others != next.others {
       meanings.append(.unclassified("the module's code", countingAs: .reboot))
     }

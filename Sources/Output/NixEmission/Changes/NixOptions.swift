@@ -88,7 +88,7 @@ struct NixOptions {
     ("imagegen.suppliedKeyFiles", diskCheck), ("imagegen.bootEntries", bootOrder),
     ("imagegen.restore", restoreHold),
     ("imagegen", .unclassified("a setting of imagegen's modules")),
-    ("networking.firewall", firewall),
+    ("networking.firewall", firewall), ("networking.nftables.tables", firewall),
     ("networking.hosts", ChangeMeaning(.content, "rewrites /etc/hosts")),
     ("networking.hostName", ChangeMeaning(.reboot, "the host name takes effect at the next boot")),
     ("networking.hostId", ChangeMeaning(.reboot, "takes effect at the next boot")),

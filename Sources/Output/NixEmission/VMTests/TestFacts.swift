@@ -87,6 +87,12 @@ struct TestFacts {
     if let large = node.memberships.first(where: { $0.group.voters.count > Self.mostVoters }) {
       return "group \(large.group.name.value) has more than \(Self.mostVoters) voters"
     }
+    let usedNetworks = node.services.flatMap {
+      $0.ports.compactMap(\.network?.value) + $0.references.values.joined()
+    }
+    if let network = node.unmanagedAddresses.map(\.network.name.value).first(where: usedNetworks.contains) {
+      return "its services use network \(network), which something else configures"
+    }
     if let link = node.links.first(where: { $0.addresses.isEmpty && !$0.automatic.isEmpty }) {
       return "\(link.name.value) gets its address from the network"
     }

@@ -88,7 +88,7 @@ struct Clients: Sendable {
   private static func request(to name: Name, on node: Node, in lab: Lab) -> Request? {
     guard let service = node.service(name) else { return nil }
     let ports: [Port] = service.ports.filter {
-      $0.transport == .tcp && $0.scopes.contains { $0.value == .clients }
+      $0.transport == .tcp && $0.isForClients && !$0.isRange && !node.isInUnmanagedNetwork($0)
     }
     let place = { (port: Port) -> HostTCP.Place in
       let own: LinkAddress? = node.addresses.first {

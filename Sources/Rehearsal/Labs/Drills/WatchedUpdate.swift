@@ -67,15 +67,23 @@ struct WatchedUpdate: Sendable {
       node.addresses.isEmpty
       ? [lab.address(of: node.name.value)] : node.addresses.map(\.address.value.description)
     return node.services.flatMap(\.ports).filter { port in
-      port.transport == .tcp && !port.scopes.contains { $0.value == .clients }
+      let admitsOperator = port.isForClients || operatorAddresses.contains(where: port.hasSource(containing:))
+      return port.transport == .tcp && (!admitsOperator || node.isInUnmanagedNetwork(port))
     }.flatMap { port in
-      addresses.map { address in
-        ClosedPort(
-          name: "\(node.name.value):\(port.number.value.value)",
-          place: HostTCP.Place(address: address, port: UInt16(port.number.value.value)),
-          isEnforced: node.hasFirewall.value || port.isLoopback)
+      Set([port.range.first, port.range.last]).sorted().flatMap { number in
+        addresses.map { address in
+          ClosedPort(
+            name: "\(node.name.value):\(port.range)",
+            place: HostTCP.Place(address: address, port: number.value),
+            isEnforced: node.hasFirewall.value || port.isLoopback)
+        }
       }
     }
+  }
+
+  /// The addresses from which the operator connects, as lab-network.sh sets them.
+  private static let operatorAddresses: [IPAddress] = ["169.254.0.1", "fd69:6d67:656e::1"].compactMap {
+    IPAddress($0)
   }
 
   /// The drill `update`.

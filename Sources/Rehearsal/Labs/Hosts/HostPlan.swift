@@ -17,7 +17,7 @@ struct HostPlan {
 
   /// All that a running host cannot change, for people and for comparison.
   var summary: String {
-    let addresses: String = node.addresses.map { "\($0.address.value)" }.joined(separator: ", ")
+    let addresses: String = node.allAddresses.map { "\($0.address.value)" }.joined(separator: ", ")
     return system.summary + (addresses.isEmpty ? "" : " at " + addresses)
       + (user == "root" ? "" : " for \(user)")
   }
@@ -30,11 +30,15 @@ struct HostPlan {
     let addresses: [String] =
       node.addresses.isEmpty
       ? ["169.254.1.\(number)/24"] : node.addresses.map { "\($0.address.value)/\($0.prefix)" }
+    let unmanaged = node.unmanagedAddresses.map {
+      "\($0.address.value)/\($0.network.block?.value.prefix ?? $0.prefix)\n"
+    }
     let hostName: String = node.hostName.value.description
     let names: [String] = [name.description, hostName, node.fullName, node.access.sshHost.value]
     return [
       "number": "\(number)", "addresses": addresses.map { $0 + "\n" }.joined(), "hostname": hostName + "\n",
-      "system": system.summary, "preinstalled": system.packages.joined(separator: " "),
+      "unmanaged": unmanaged.joined(), "system": system.summary,
+      "preinstalled": system.packages.joined(separator: " "),
       "names": Set(names.filter { IPAddress($0) == nil }).sorted().joined(separator: " "),
       "hosts": "127.0.0.1\tlocalhost\n::1\tlocalhost\n127.0.1.1\t\(hostName)\n" + namesOfDNS,
     ]
@@ -42,7 +46,8 @@ struct HostPlan {
 
   /// What the name servers of its networks would answer. Elsewhere, the release has to bring the peers' names.
   private var namesOfDNS: String {
-    let networks: [Network] = node.links.flatMap(\.networks).filter { $0.names.value == .dns }
+    let networks: [Network] = (node.links.flatMap(\.networks) + node.unmanagedAddresses.map(\.network))
+      .filter { $0.names.value == .dns }
     return networks.flatMap { network in
       fleet.roster.compactMap { entry in
         entry.address(in: network.name.value).map {

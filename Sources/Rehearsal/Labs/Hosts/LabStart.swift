@@ -97,7 +97,7 @@ public struct LabStart {
           "\(plan.name) is \(old) in the lab, but \(plan.summary) in the profiles",
           "run `\(imagegen: .labDown, plan.name)`, which deletes the host, and then this command again")
       }
-      for address in plan.node.addresses.map(\.address.value.description) {
+      for address in plan.node.allAddresses.map(\.address.value.description) {
         guard let other = owners.updateValue(plan.name, forKey: address), other != plan.name else { continue }
         throw refusal(
           "\(other) and \(plan.name) both have \(address), and a lab has one network",

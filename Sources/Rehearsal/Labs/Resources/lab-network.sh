@@ -1,6 +1,6 @@
 #!/bin/bash
 # A lab's network: one switch for all hosts, and a router with a route to each of them and to nowhere else. The operator is at the
-# router. All of this runs in the keeper's namespaces.
+# router. A second switch stands in for the networks with `managed: false`. All of this runs in the keeper's namespaces.
 : "${lab:?}"
 # Outside every network of a fleet, so the operator is a client, not a peer.
 router=169.254.0.1 router6=fd69:6d67:656e::1
@@ -15,6 +15,8 @@ make_network() {
 		link add br0 address 02:00:00:00:00:00 type bridge mcast_snooping 0
 		address add $router/32 dev br0
 		link set br0 up
+		link add br1 type bridge mcast_snooping 0
+		link set br1 up
 	END
   has_ipv6 || return 0
   echo 1 >/proc/sys/net/ipv6/conf/all/forwarding
@@ -51,11 +53,37 @@ plug() {
     ! grep -q : "$lab/hosts/$1/addresses" || echo 'route add ::/0 via fe80::1 dev eth0'
   } | ip -batch -
   nsenter --target "$switch" --net ip link set "$port" master br0
+  plug_unmanaged "$1" "$switch"
   [[ -e $lab/hosts/$1/cut ]] || nsenter --target "$switch" --net ip link set "$port" up
 }
 
+# plug_unmanaged NODE KEEPER: gives the same namespace an interface with the node's unmanaged addresses, if it has any. The high
+# metric lets a real tunnel of the host take over.
+plug_unmanaged() {
+  local port address number
+  port=$(port_of "$1")u number=$(<"$lab/hosts/$1/number")
+  nsenter --target "$2" --net ip link delete "$port" 2>/dev/null || true
+  [[ -s $lab/hosts/$1/unmanaged ]] || return 0
+  ip link add unmanaged0 address "$(printf 02:00:00:01:%02x:%02x $((number / 256)) $((number % 256)))" type veth peer name "$port" netns "$2"
+  ip link set unmanaged0 up
+  while read -r address; do
+    if [[ $address == *:* ]]; then
+      ip address add "$address" dev unmanaged0 metric 4096 nodad
+    else
+      ip address add "$address" dev unmanaged0 metric 4096
+    fi
+  done <"$lab/hosts/$1/unmanaged"
+  nsenter --target "$2" --net ip link set "$port" master br1
+  [[ -e $lab/hosts/$1/cut ]] || nsenter --target "$2" --net ip link set "$port" up
+}
+
 # set_port NODE up|down. A host that is off has no port.
-set_port() { ! ip link show "$(port_of "$1")" &>/dev/null || ip link set "$(port_of "$1")" "$2" 2>/dev/null || true; }
+set_port() {
+  local port
+  for port in "$(port_of "$1")"{,u}; do
+    ! ip link show "$port" &>/dev/null || ip link set "$port" "$2" 2>/dev/null || true
+  done
+}
 
 cut_cable() { : >"$lab/hosts/$1/cut" && set_port "$1" down; }
 

@@ -22,22 +22,22 @@ struct UfwCheck {
     let ipv6 = UfwRules(answer.ufw6, prefix: "ufw6")
     var reportedRules: Set<String> = []
     for opening in PortAccess(node.profile).openings {
-      let port = Int(opening.number.value)
+      let port = opening.range.description.replacing("-", with: ":")
       let transport = opening.transport.rawValue
       let rule =
         opening.callers.map { "proto \(transport) from \($0) to any port \(port)" } ?? "\(port)/\(transport)"
       let rules = opening.isIPv6 ? ipv6 : ipv4
-      guard
-        let reason = rules?.blockReason(forPort: port, transport: opening.transport, from: opening.callers),
-        reportedRules.insert(rule).inserted
-      else { continue }
+      let reasons = [opening.range.first, opening.range.last].compactMap {
+        rules?.blockReason(forPort: Int($0.value), transport: opening.transport, from: opening.callers)
+      }
+      guard let reason = reasons.first, reportedRules.insert(rule).inserted else { continue }
       let firstStep =
         reason == .rule ? "delete the rule that denies it, which `ufw status numbered` shows, then " : ""
       report.merge(
         node.finding(
           HostRules.closedByUfw,
           message:
-            "runs ufw, which closes \(transport) port \(port) to \(opening.callers?.description ?? "clients")",
+            "runs ufw, which closes \(transport) port \(opening.range) to \(opening.callers?.description ?? "clients")",
           help: firstStep + "run `ufw allow \(rule)` on the node"))
     }
     return report

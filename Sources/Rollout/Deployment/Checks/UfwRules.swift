@@ -59,7 +59,7 @@ struct UfwRules {
   /// Returns whether one address block contains all of another. A `nil` block stands for all addresses.
   private static func block(_ outer: AddressBlock?, contains inner: AddressBlock?) -> Bool {
     guard let outer, let inner else { return outer == nil }
-    return outer.prefix <= inner.prefix && outer.contains(inner.base)
+    return outer.covers(inner)
   }
 
   /// Returns whether a list of ports and ranges, such as `80,8000:8010`, contains a port.

@@ -13,7 +13,7 @@ struct AddressBook {
   init(_ nodes: [FleetNode]) {
     for node in nodes {
       for service in node.services { nodesByService[service.name, default: []].append(node) }
-      for link in node.profile.addresses { ownersByAddress[link.address.value] = node.name }
+      for link in node.profile.allAddresses { ownersByAddress[link.address.value] = node.name }
     }
   }
 
@@ -25,7 +25,7 @@ struct AddressBook {
       guard let owner = ownersByAddress[address] else { continue }
       addresses[owner.description, default: []].append(address.description)
     }
-    addresses[node.name.description] = node.profile.addresses.map(\.address.value.description)
+    addresses[node.name.description] = node.profile.allAddresses.map(\.address.value.description)
     return addresses
   }
 
@@ -35,7 +35,7 @@ struct AddressBook {
     var addresses = Set(node.profile.hosts.map(\.address.value))
     for (service, networks) in node.profile.services.flatMap(\.references) {
       for peer in nodesByService[service] ?? [] where addresses.count <= Self.peerLimit {
-        let links = peer.profile.addresses
+        let links = peer.profile.allAddresses
         addresses.formUnion(
           networks.compactMap { network in links.first { $0.network.name.value == network }?.address.value })
       }

@@ -25,7 +25,7 @@ struct NewAddressCheck {
   private var address: IPAddress { newAddress.address }
   private var owner: FleetNode { newAddress.owner }
   private var ownerStep: DeploymentStep? { plan.steps[owner.name] }
-  private var declaration: LinkAddress? { owner.profile.addresses.first { $0.address.value == address } }
+  private var declaration: LinkAddress? { owner.profile.allAddresses.first { $0.address.value == address } }
   private var skipAdvice: String { "run `\(suggestions.retry) --skip \(NodeRule.address.rawValue)`" }
 
   var report: Report {
@@ -49,6 +49,9 @@ struct NewAddressCheck {
     // The destination of SSH is known to reach the node, because its host key was found there.
     guard !machineAddresses.contains(address), IPAddress(owner.host.destination) != address else {
       return nil
+    }
+    if declaration?.network.isManaged == false {
+      return problemWithUnmanagedNetwork(answer: answer, machineAddresses: machineAddresses)
     }
     if owner.system.isWholeSystem, owner.profile.ownConfiguration == nil {
       return problemWithGeneratedSystem()
@@ -96,7 +99,7 @@ struct NewAddressCheck {
   private func problemWithUnmanagedNetwork(answer: NodeAnswer, machineAddresses: [IPAddress]) -> Problem? {
     guard newAddress.replacesAnother || !newAddress.peerSteps.isEmpty else { return nil }
     // NAT leads to another network, so it does not explain a different address in the same one.
-    let declaredAddresses = owner.profile.addresses.map(\.address.value)
+    let declaredAddresses = owner.profile.allAddresses.map(\.address.value)
     let hasOtherAddress = machineAddresses.contains { other in
       declaration?.network.block?.value.contains(other) == true && !declaredAddresses.contains(other)
     }

@@ -92,7 +92,7 @@ struct ServicePlacement: Sendable {
     references.formUnion(profile.references.keys)
     requirements.formUnion(profile.dependencies.filter { $0.strength == .requires }.map(\.service.value))
     if profile.existingUnit != nil { usesExistingUnit = true }
-    if profile.ports.flatMap(\.scopes).contains(where: { $0.value == .clients }) { hasClients = true }
+    if profile.ports.contains(where: { $0.isForClients || !$0.sources.isEmpty }) { hasClients = true }
     if node.clusterServices.contains(where: { $0.name == service.name }) { isCluster = true }
   }
 

@@ -95,7 +95,7 @@ public struct FleetNode: Sendable {
     host.secretPaths = secrets.files.filter { $0.stored?.isPrivate == true }.map(\.path)
     self.host = host
     self.isInLab = isInLab
-    placeholderAddresses = isInLab ? [] : node.addresses.map(\.address).filter(\.value.isDocumentation)
+    placeholderAddresses = isInLab ? [] : node.allAddresses.map(\.address).filter(\.value.isDocumentation)
     identity = "\(node.fleet)/\(name)"
     pins = HostKeyPins.Host(node)
     architecture = node.ownConfiguration == nil ? node.target.architecture.value.rawValue : nil

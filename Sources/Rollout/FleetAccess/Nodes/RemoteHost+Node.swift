@@ -15,6 +15,12 @@ extension RemoteHost {
     aliases = HostKeyPins.Host(node).aliases
   }
 
+  /// Creates the ssh destination of a node that is being installed, and so has no unmanaged address yet.
+  public init(installing node: Node) {
+    self.init(node)
+    address = node.installerSSHAddress?.description
+  }
+
   /// Creates the ssh destination of a node in a lab. It uses the node's name, because a lab has neither the
   /// routers nor the jump hosts of the real network.
   public init(inLab node: Node) {

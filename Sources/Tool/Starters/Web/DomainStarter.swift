@@ -35,7 +35,7 @@ struct DomainStarter: FleetAddition {
       on: node.name.value.description, hasApt: node.target.hasApt, node.target.known)
     let pages: String? = app.service.unit == "nginx.service" ? app.directory("pages") : nil
     for other in node.services where pages == nil || other.name.value != name {
-      for taken in other.ports where CaddyService.ports.contains(Int(taken.number.value.value)) {
+      for taken in other.ports where CaddyService.ports.contains(where: taken.range.numbers.contains) {
         throw .refusal(
           "Caddy needs port \(taken.number.value), which \(other.name.value) has on \(node.name.value)",
           "give that service another port, or take it off the node, and run the command again")
@@ -54,7 +54,7 @@ struct DomainStarter: FleetAddition {
     var all: [App] = []
     for node in nodes {
       for service in node.services {
-        all += service.ports.filter { $0.transport == .tcp }.map {
+        all += service.ports.filter { $0.transport == .tcp && !$0.isRange }.map {
           App(node: node, service: service, port: $0)
         }
       }

@@ -56,9 +56,15 @@ struct FleetDecoder {
     return release
   }
 
-  private func network(_ name: Sourced<Name>, _ node: YAMLNode) -> Network {
+  private mutating func network(_ name: Sourced<Name>, _ node: YAMLNode) -> Network {
     var network = Network(name: name)
     network.block = node.sourced("cidr", AddressBlock.init)
+    network.names = node.sourced("names", Network.NameResolution.init(rawValue:)) ?? network.names
+    if node.sourced("managed", Grammar.truth)?.value == false {
+      network.isManaged = false
+      report.merge(UnmanagedNetworks.report(onNetwork: name.value, declaredAs: node))
+      return network
+    }
     network.gateway = node.sourced("gateway", IPAddress.init)
     network.isGatewayOnLink = node.boolean("on-link", default: false, named: "network.on-link")
     network.routes = (node["routes"]?.entries ?? []).compactMap { entry in
@@ -68,7 +74,6 @@ struct FleetDecoder {
     }
     network.dns = node.list("dns", IPAddress.init)
     network.ntp = node.list("ntp") { $0 }
-    network.names = node.sourced("names", Network.NameResolution.init(rawValue:)) ?? network.names
     network.mtu = node.integer("mtu")
     network.site = node.sourced("site", Name.init)
     guard let site = network.site?.value, let own = network.block?.value else { return network }

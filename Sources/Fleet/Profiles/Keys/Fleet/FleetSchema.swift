@@ -156,6 +156,12 @@ enum FleetSchema {
         "site", .scalar(Grammar.name),
         "Networks with the same site reach each other through their routers, so their nodes are peers.",
         effect: .fact, example: "dc1"),
+      Field(
+        "managed", .scalar(Grammar.boolean),
+        """
+        With `false`, something else configures the network, such as a VPN. Its addresses never go onto a node's \
+        interfaces, and its ports are closed there.
+        """, default: .value("true"), example: "false"),
     ])
 
   static let authority = ObjectSchema(

@@ -7,7 +7,7 @@ internal import YAMLSources
 enum OwnFlakeKeys {
   static let fleet = KeySelection(
     "fleet.schema", "fleet.name", "fleet.domain", "fleet.imagegen", "uses", "flake", "rollout", "groups",
-    "networks.*.cidr", "networks.*.site")
+    "networks.*.cidr", "networks.*.site", "networks.*.managed")
   static let node = KeySelection(
     "services", "configuration", "hostname", "addresses", "parameters", "access.ssh", "access.port",
     "access.jump", "access.user")

@@ -45,7 +45,8 @@ enum NodeSchema {
       "mac", .scalar(Grammar.mac), "MAC address, for a node with one network interface.",
       effect: .interfaces(isFact: true), example: "\"52:54:00:00:01:01\""),
     Field(
-      "addresses", addresses, "Addresses by network, for a node with one network interface.",
+      "addresses", addresses,
+      "Addresses by network, for a node with one network interface. Beside `links`, only those of networks with `managed: false`.",
       example: "{lan: 192.168.100.11}"),
     Field(
       "links", .map(key: Grammar.name, value: .variants(links)),

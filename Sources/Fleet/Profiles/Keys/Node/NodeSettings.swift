@@ -33,7 +33,10 @@ struct NodeSettings {
       tree["disk"].flatMap { $0["file"] ?? ($0.scalarText == nil ? nil : $0) }, target?["distribution"],
       "a disko file only works on nodes that run NixOS", "use a `layout`, or set `distribution: null`")
     let links = tree["links"]
-    for key in ["mac", "addresses"] {
+    // The addresses of an unmanaged network belong to no link.
+    let networks = tree.named("addresses").map { fleet.networks[$0.name.value] }
+    let areAllUnmanaged = !networks.isEmpty && networks.allSatisfy { $0?.isManaged == false }
+    for key in areAllUnmanaged ? ["mac"] : ["mac", "addresses"] {
       exclude(
         tree[key], links, "\(key) only works on a node without links",
         "set it on the link that it belongs to")

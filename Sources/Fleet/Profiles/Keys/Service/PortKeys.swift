@@ -8,12 +8,14 @@ extension ServiceSchema {
     ObjectSchema(
       "a \(transport.rawValue.uppercased()) port",
       [
-        Field(transport.rawValue, .value(Grammar.port), required: true, "Port number.", example: "2379"),
+        Field(
+          transport.rawValue, .value(Grammar.portOrRange), required: true,
+          "Port number, or a range as `FIRST-LAST`.", example: "2379"),
         Field(
           "network", .scalar(Grammar.name), "Network to bind to.", default: .described("all"), example: "lan"),
         Field(
-          "from", .list(.scalar(Grammar.choice(Port.Scope.self)), minimum: 1),
-          "Who may connect: `peers` are the hosts of the node's networks, and `clients` is anyone. The node's `firewall` enforces it. With `[local]`, `{listen: …}` and `socket` also bind the port to the loopback interface.",
+          "from", .list(.scalar(Grammar.portScope), minimum: 1),
+          "Who may connect: `peers` are the hosts of the node's networks, `clients` is anyone, and an address or a prefix admits these sources. The node's `firewall` enforces it. With `[local]`, `{listen: …}` and `socket` also bind the port to the loopback interface.",
           default: .described(
             "the node alone if it has a firewall, as the service listens on all interfaces"),
           example: "[peers, clients]"),
@@ -33,13 +35,13 @@ extension ServiceResolution {
         guard let numberNode = node[transport.rawValue], let text = evaluation.text(numberNode) else {
           continue
         }
-        guard let number = Grammar.decimal(text.value).flatMap(PortNumber.init) else {
+        guard let range = Grammar.portRange(text.value) else {
           if numberNode.scalarText == nil {
             evaluation.add(
               Diagnostic(
                 ProfileRules.invalidValue, "\"\(text.value)\" is not a port", at: numberNode.span,
                 related: text.span.map { [Label("the value comes from here", at: $0)] } ?? [],
-                help: "use a number from 1 to 65535"))
+                help: "use a number from 1 to 65535, or a range such as 30000-32767"))
           }
           return nil
         }
@@ -50,10 +52,12 @@ extension ServiceResolution {
               MeaningRules.unknownNetwork, "no network named \(network.value)", at: network.span,
               help: "declare it under networks in fleet.yaml"))
         }
-        let scopes = node.list("from", Port.Scope.init(rawValue:))
-        return Port(
-          name: name, transport: transport, number: Sourced(number, text.origin), network: network,
+        let scopes = node.list("from", Port.Scope.init)
+        var port = Port(
+          name: name, transport: transport, number: Sourced(range.first, text.origin), network: network,
           scopes: scopes.isEmpty ? [Sourced(.local, .standard("port.from"))] : scopes)
+        if range.last != range.first { port.lastNumber = range.last }
+        return port
       }
       return nil
     }
@@ -64,5 +68,28 @@ extension ServiceResolution {
     }
     evaluation.service.ports = ports
     return ports
+  }
+}
+
+extension Evaluation {
+  /// Returns whether a port has one number, and reports an error if it is a range.
+  ///
+  /// - Parameter use: What needs the number, such as `a socket`.
+  mutating func requireSingleNumber(of port: Port, for use: String, at span: Span?) -> Bool {
+    guard port.isRange else { return true }
+    add(port.rangeError(for: use, at: span))
+    return false
+  }
+}
+
+extension Port {
+  /// Returns the error for a range that is used where one number is needed.
+  func rangeError(
+    for use: String, at span: Span?,
+    help: String = "declare that port on its own, outside the range, and use it here"
+  ) -> Diagnostic {
+    Diagnostic(
+      PortRules.rangeAsPort, "\(use) needs one port, but \(name.value) is the range \(range)", at: span,
+      related: number.span.map { [Label("the range is declared here", at: $0)] } ?? [], help: help)
   }
 }

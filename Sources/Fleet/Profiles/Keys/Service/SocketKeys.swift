@@ -9,6 +9,7 @@ extension ServiceResolution {
       guard let key = template.tree["ports"]?["\(port.name.value)"]?.sourced("socket", Grammar.truth),
         key.value,
         let span = key.span, isFitForSocket(at: span),
+        evaluation.requireSingleNumber(of: port, for: "a socket", at: span),
         let address = evaluation.socketAddress(of: port, at: span)
       else { continue }
       // NixOS leaves a socket unit that has changed as it is, but it replaces one that has another name.

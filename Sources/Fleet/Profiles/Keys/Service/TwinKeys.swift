@@ -48,7 +48,12 @@ extension ServiceResolution {
   private func unmovablePorts(key: Span?) -> [Diagnostic] {
     let service: Service = evaluation.service
     return service.ports.filter { $0.socket == nil && !passedPorts.contains($0.name.value) }.map { port in
-      Diagnostic(
+      guard !port.isRange else {
+        return port.rangeError(
+          for: "a trial instance", at: key,
+          help: "remove `try-first`; a `validate` command can check the release before the switch")
+      }
+      return Diagnostic(
         OutageRules.unfitTwin,
         "the trial instance of \(service.name.value) cannot get another port, as nothing tells the program of \(port.name.value)",
         at: port.name.span,

@@ -166,7 +166,8 @@ public final class UserModuleChanges {
   private func findChangedPorts() -> ChangeMeaning? {
     let (old, new) = (firewallPorts(of: former), firewallPorts(of: next))
     // A computed list may still have the ports that are no longer written out.
-    return .ports(from: old.open, to: new.isComplete ? new.open : new.open.union(old.open))
+    let ports = ChangeMeaning.ports(from: old.open, to: new.isComplete ? new.open : new.open.union(old.open))
+    return .all([ports, new.widening(since: old)].compactMap(\.self))
   }
 
   private func firewallPorts(of modules: UserModules) -> FirewallPorts {
