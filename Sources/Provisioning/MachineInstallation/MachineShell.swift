@@ -76,7 +76,7 @@ package struct MachineShell: Sendable {
   ///
   /// - Parameter key: The fingerprint that the installing boot has reported.
   package func obstacle(toLoginOn node: Node, key: String?) async -> String? {
-    let host: RemoteHost = RemoteHost(node)
+    let host: RemoteHost = RemoteHost(installing: node)
     do throws(ConnectionFailure) {
       if node.installMethod == .ownInstaller,
         await !shell.pinnedKeys(of: host).contains(where: { $0.fingerprint == key })
@@ -103,6 +103,7 @@ package struct MachineShell: Sendable {
 
   /// Waits until a release can trust the node's clock. The rollout says what is still wrong afterwards.
   package func awaitBoot(of node: Node) async {
-    _ = try? await shell.run(Resource.awaitBoot, on: RemoteHost(node), route: .fresh, seconds: 1800)
+    _ = try? await shell.run(
+      Resource.awaitBoot, on: RemoteHost(installing: node), route: .fresh, seconds: 1800)
   }
 }

@@ -112,7 +112,7 @@ extension Node {
 
   /// Installers have no account but root, and do not know the profile's port.
   var installer: RemoteHost {
-    var host = RemoteHost(self)
+    var host = RemoteHost(installing: self)
     host.user = "root"
     host.triesStandardPort = true
     return host

@@ -85,9 +85,10 @@ public struct Edition: Sendable {
   /// Adds the networks that the ranges are in, also those of a new rack, which have no machine yet.
   public mutating func prepareDiscovery(in ranges: [DiscoveryRange], of fleets: [Fleet]) {
     for fleet in fleets {
-      let networks: [BootSubnet] = fleet.networks.sorted { $0.key < $1.key }.compactMap {
-        BootSubnet($0.value, of: fleet.name.value)
-      }
+      let networks: [BootSubnet] = fleet.networks.filter(\.value.isManaged).sorted { $0.key < $1.key }
+        .compactMap {
+          BootSubnet($0.value, of: fleet.name.value)
+        }
       for range in ranges {
         taken += fleet.roster.flatMap(\.addresses).map(\.address.value).filter(range.contains)
         if !subnets.contains(where: range.isInside) { subnets += networks.filter(range.isInside).prefix(1) }

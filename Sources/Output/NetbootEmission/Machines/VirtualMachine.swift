@@ -24,7 +24,7 @@ public struct VirtualMachine: Sendable {
 
   init(_ node: Node, of fleet: Fleet) {
     self.node = node
-    networks = fleet.networks.keys.sorted()
+    networks = fleet.networks.filter(\.value.isManaged).keys.sorted()
   }
 
   public var emulator: Emulator { Emulator(architecture) }

@@ -84,7 +84,9 @@ struct InstallerWatch: Sendable {
       let state: InstallerState
       do throws(ConnectionFailure) { state = try await ask(node.installer).get() } catch {
         // It restarts by itself in the end, and the new system may not let root in.
-        if !error.isSilence, (try? await ask(RemoteHost(node)).get())?.system == .installed { return }
+        if !error.isSilence, (try? await ask(RemoteHost(installing: node)).get())?.system == .installed {
+          return
+        }
         reason = error.message
         continue
       }
@@ -123,10 +125,10 @@ struct InstallerWatch: Sendable {
     var reason: String = "does not restart"
     let start: Int = HostClock.milliseconds
     while await pause(since: start) {
-      switch await ask(RemoteHost(node)) {
+      switch await ask(RemoteHost(installing: node)) {
       case .success(let state) where state.system == .installed:
         // The rollout says what is still wrong afterwards.
-        _ = try? await shell.run(Resource.awaitBoot, on: RemoteHost(node), seconds: 600)
+        _ = try? await shell.run(Resource.awaitBoot, on: RemoteHost(installing: node), seconds: 600)
         return tell("is installed")
       case .success(let state) where state.system == .installer: await release()
       case .success, .failure(.otherHostKey):
