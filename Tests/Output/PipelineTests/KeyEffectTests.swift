@@ -26,7 +26,7 @@ import Testing
   /// The fleet has one valid value for each, so another one can only show that it is read.
   private static let fixed: Set = [
     "cluster-config.primary", "cluster-config.groups", "groups.NAME.service", "networks.NAME.on-link", "mode",
-    "program.NAME.sha256",
+    "networks.NAME.managed", "program.NAME.sha256",
   ]
 
   /// Keys of nodes and services that change nothing in a NixOS system, and that a command reads as it does for Debian. Before

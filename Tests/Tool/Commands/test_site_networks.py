@@ -79,9 +79,9 @@ class UnmanagedNetworks(SiteCase):
     def test_ssh_prefers_a_managed_address(self):
         self.write_service("")
         self.type("imagegen secrets shop")
-        self.assertIn("host 10.9.0.11 port 22", self.type("imagegen status shop", status=1))
+        self.assertIn("host 10.9.0.11 port 22", self.type("imagegen status shop", status=3))
         self.write_node(CARD + "addresses: {mesh: 10.21.0.1, lan: dhcp}")
-        self.assertIn("host 10.21.0.1 port 22", self.type("imagegen status shop", status=1))
+        self.assertIn("host 10.21.0.1 port 22", self.type("imagegen status shop", status=3))
 
     def test_a_managed_address_cannot_stand_beside_links(self):
         self.write_service("")
@@ -107,6 +107,18 @@ class UnmanagedNetworks(SiteCase):
         self.assertIn("b=10.21.0.2", self.output("a/units/app.service"))
         self.assertIn("10.21.0.2 b", self.output("a/files/etc/hosts"))
         self.assertIn("IP Address:10.21.0.1", self.type("for file in $(find secrets/shop/a -name '*.crt'); do openssl x509 -text -in $file; done"))
+
+    def test_names_lead_into_the_tunnel_where_a_reference_or_a_cluster_needs_it(self):
+        self.write_node(CARD + "addresses: {lan: 10.9.0.11, mesh: 10.21.0.1}")
+        self.write("nodes/b.yaml", "node: b\nnetworkd: false\naddresses: {lan: 10.9.0.12, mesh: 10.21.0.2}\nservices: [app]")
+        for over, line in (("", "10.9.0.12 b"), ("over: mesh, ", "10.21.0.2 b")):
+            self.write_service("api: {tcp: 8443, from: [peers]}", f'{{each: app, port: api, {over}as: "{{host}}"}}')
+            self.assertIn(line, self.output("a/files/etc/hosts"))
+        self.write_fleet(MESH + "}\ngroups: {app: {service: app, voters: [a, b, c]}")
+        self.edit("fleet.yaml", "firewall: true", "firewall: true, mode: bootstrap")
+        self.write("nodes/c.yaml", "node: c\nnetworkd: false\naddresses: {lan: 10.9.0.13, mesh: 10.21.0.3}\nservices: [app]")
+        self.write_service("api: {tcp: 8443, network: mesh, from: [peers]}")
+        self.assertIn("10.21.0.2 b", self.output("a/files/etc/hosts"))
 
     def test_a_port_for_clients_of_the_network_needs_a_firewall_and_the_report_names_the_network(self):
         self.write_service("web: {tcp: 8080, network: mesh, from: [clients]}")

@@ -153,6 +153,7 @@ public struct NodeResolution {
     if node.target.hasApt { node.repositories = repositories() }
     let promised = promises(of: node)
     node.disk?.state = promised
+    nameMembersInUnmanagedNetworks(of: node)
     node.memberships = memberships()
     report.merge(BackupCheck(node, in: context).report)
     if let backup = ClusterBackup(node, in: networkEvaluation) {
@@ -376,6 +377,20 @@ public struct NodeResolution {
     entry.addresses.compactMap { item in
       guard let network = context.fleet.networks[item.network], !network.isManaged else { return nil }
       return LinkAddress(network: network, address: item.address, ownPrefix: item.prefix.map(Int.init))
+    }
+  }
+
+  /// Lets the names of a group's other members lead into the unmanaged network in which their service listens.
+  private mutating func nameMembersInUnmanagedNetworks(of node: Node) {
+    for service in node.services where context.group(of: service.name.value) != nil {
+      let boundPorts = service.ports.filter { $0.network != nil }
+      guard boundPorts.allSatisfy(node.isInUnmanagedNetwork), let network = boundPorts.first?.network else {
+        continue
+      }
+      for index in context.runners[service.name.value] ?? [] {
+        let member = context.fleet.roster[Int(index)].name.value
+        if member != entry.name.value, peerNetworks[member] == nil { peerNetworks[member] = network }
+      }
     }
   }
 

@@ -142,7 +142,9 @@ extension Evaluation {
     }
     if needsName, common.network.names.value == .hostsFile {
       namedPeers.insert(peer.name.value)
-      if let bound = declared.network, !name(peer, in: bound, at: form.span ?? portNode.span) { return nil }
+      // With `over`, the name must not lead past the tunnel.
+      let required = declared.network ?? (common.network.isManaged ? nil : network)
+      if let bound = required, !name(peer, in: bound, at: form.span ?? portNode.span) { return nil }
     }
     // A VPN brings its own name servers, and a public name is resolved by those of this node's networks.
     if needsName, common.network.names.value == .dns, common.network.dns.isEmpty, common.network.isManaged,

@@ -189,7 +189,7 @@ private struct SchemaDefinitions {
 
   private func schema(of scalar: ScalarType) -> JSONValue {
     let canonical = canonicalSchema(of: scalar)
-    if let pattern = scalar.pattern, scalar.jsonType == .integer || !scalar.choices.isEmpty {
+    if let pattern = scalar.alternativePattern {
       return anyOf([canonical, .object(["type": .string("string"), "pattern": .string(pattern)])])
     }
     if scalar.isArgument { return anyOf([canonical, Self.reference("literal")]) }

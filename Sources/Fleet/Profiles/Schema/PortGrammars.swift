@@ -2,16 +2,15 @@ internal import FleetModel
 
 extension Grammar {
   static let portOrRange: ScalarType = ScalarType(
-    "a port from 1 to 65535, or a range such as 30000-32767", .integer,
-    pattern: "^[1-9][0-9]{0,4}-[1-9][0-9]{0,4}$", range: 1...65535, refusal: refusal(ofPortRange:)
-  ) { portRange($0) != nil }
+    "a port from 1 to 65535, or a range such as 30000-32767", .integer, range: 1...65535,
+    refusal: refusal(ofPortRange:), accepts: { portRange($0) != nil }
+  ).withAlternative(pattern: "^[1-9][0-9]{0,4}-[1-9][0-9]{0,4}$")
 
   static let portScope: ScalarType = ScalarType(
-    "local, peers, clients, an address or a prefix",
-    pattern: "^([0-9]+(\\.[0-9]+){3}|[0-9A-Fa-f]*:[0-9A-Fa-f:.]+)(/[0-9]{1,3})?$",
-    choices: Port.Scope.named.map(\.description), isUnique: true,
-    normalize: { Port.Scope($0)?.description ?? $0 }, refusal: refusal(ofPortScope:),
-    accepts: { Port.Scope($0) != nil && refusal(ofPortScope: $0) == nil })
+    "local, peers, clients, an address or a prefix", choices: Port.Scope.named.map(\.description),
+    isUnique: true, normalize: { Port.Scope($0)?.description ?? $0 }, refusal: refusal(ofPortScope:),
+    accepts: { Port.Scope($0) != nil && refusal(ofPortScope: $0) == nil }
+  ).withAlternative(pattern: "^([0-9]+(\\.[0-9]+){3}|[0-9A-Fa-f]*:[0-9A-Fa-f:.]+)(/[0-9]{1,3})?$")
 
   /// Reads `80` or `30000-32767`.
   static func portRange(_ text: String) -> PortRange? {

@@ -28,9 +28,10 @@ struct ScalarType: Sendable {
   let expected: String
   /// How editors see it.
   let jsonType: JSONType
-  /// An ECMA-262 pattern for editors; the check itself is `accepts`. In a type with `choices`, or of integers, it
-  /// describes the texts that are accepted besides those.
+  /// An ECMA-262 pattern for editors; the check itself is `accepts`.
   let pattern: String?
+  /// A pattern for the texts that are accepted besides the type's integers or `choices`.
+  private(set) var alternativePattern: String?
   /// The words there are, where they are few.
   let choices: [String]
   /// Bounds of integers.
@@ -93,6 +94,13 @@ struct ScalarType: Sendable {
     var argument = self
     argument.isArgument = true
     return argument
+  }
+
+  /// Returns the same grammar, with a pattern that tells editors of its further texts.
+  func withAlternative(pattern: String) -> ScalarType {
+    var type = self
+    type.alternativePattern = pattern
+    return type
   }
 
   /// Whether the text may be written after `|` or `>`, which end it with a line break.

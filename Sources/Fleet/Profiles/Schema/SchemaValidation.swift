@@ -88,7 +88,9 @@ struct SchemaValidation {
       let line = isPlain ? written : removingFinalLineBreaks(from: written, at: node.span, for: scalar)
       let text = scalar.canonicalForm(of: line, isPlain: isPlain)
       if text != written { canonicalForms.spellings[node.span] = text }
-      let isAcceptedText = { scalar.pattern != nil && Grammar.decimal(text) == nil && scalar.accepts(text) }
+      let isAcceptedText = {
+        scalar.alternativePattern != nil && Grammar.decimal(text) == nil && scalar.accepts(text)
+      }
       if scalar.jsonType != .string, !isPlain, !isAcceptedText() {
         report.add(
           Diagnostic(

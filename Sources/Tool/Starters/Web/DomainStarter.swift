@@ -35,9 +35,10 @@ struct DomainStarter: FleetAddition {
       on: node.name.value.description, hasApt: node.target.hasApt, node.target.known)
     let pages: String? = app.service.unit == "nginx.service" ? app.directory("pages") : nil
     for other in node.services where pages == nil || other.name.value != name {
-      for taken in other.ports where CaddyService.ports.contains(where: taken.range.numbers.contains) {
+      for port in other.ports {
+        guard let taken = CaddyService.ports.first(where: port.range.numbers.contains) else { continue }
         throw .refusal(
-          "Caddy needs port \(taken.number.value), which \(other.name.value) has on \(node.name.value)",
+          "Caddy needs port \(taken), which \(other.name.value) has on \(node.name.value)",
           "give that service another port, or take it off the node, and run the command again")
       }
     }
