@@ -205,7 +205,8 @@ let package = Package(
 
     // Units: systemd units: syntax, graph, rules, boots
     module("Units/UnitGraphs", ["Diagnostics", "Encodings", "SystemdUnits"]),
-    module("Units/UnitLint", ["Diagnostics", "Encodings", "Hardening", "SystemdUnits", "UnitGraphs"]),
+    module(
+      "Units/UnitLint", ["Diagnostics", "Encodings", "FleetModel", "Hardening", "SystemdUnits", "UnitGraphs"]),
     module("Units/CompanionLint", ["Diagnostics", "Encodings", "SystemdUnits", "UnitGraphs", "UnitLint"]),
     module("Units/Hardening", ["Diagnostics", "FleetModel", "SystemdUnits"]),
     module("Units/BootSimulation", ["Encodings", "SystemdUnits", "UnitGraphs"]),

@@ -13,6 +13,9 @@ public struct ServiceHealthWait: Sendable {
 
   /// The name of the unit's file.
   public var unitFileName: String { unitStem + (isTemplate ? "@.service" : ".service") }
+
+  /// The text between the names of the two services in the name of the unit that waits.
+  public static let unitNameInfix: String = "-awaits-"
 }
 
 extension Service {
@@ -27,7 +30,8 @@ extension Service {
         else { return nil }
         return ServiceHealthWait(
           awaitedService: dependency.service, strength: strength,
-          unitStem: "\(name.value)-awaits-\(dependency.service.value)", isTemplate: !instances.isEmpty)
+          unitStem: "\(name.value)\(ServiceHealthWait.unitNameInfix)\(dependency.service.value)",
+          isTemplate: !instances.isEmpty)
       }
     }
   }

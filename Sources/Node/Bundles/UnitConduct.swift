@@ -43,6 +43,8 @@ extension BundleManifest.Unit {
 
   /// The last step of every boot. It only says how the cluster was then.
   public static let clusterHealth = "cluster-health-check.service"
+  /// The name, up to its `@`, of the template whose instances start a service when its mounts are back.
+  public static let mountWatchStem: String = "imagegen-mounts"
   /// Gives root its password at the console.
   public static let consolePassword = "imagegen-console-password.service"
   /// The unit that loads the node's firewall, and the file that it loads.

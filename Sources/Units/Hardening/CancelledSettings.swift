@@ -28,21 +28,32 @@ public struct CancelledSettings {
   private static let pseudoDevices: Set<String> = [
     "/dev/full", "/dev/null", "/dev/ptmx", "/dev/random", "/dev/tty", "/dev/urandom", "/dev/zero",
   ]
+  /// The directories of the host that `PrivateDevices=` leaves.
+  private static let sharedDeviceDirectories: [TargetPath] = [
+    "/dev/hugepages", "/dev/mqueue", "/dev/pts", "/dev/shm",
+  ].compactMap { TargetPath($0) }
 
   private let service: Service
   private let node: Node
   private let lines: SandboxLines
-  private let settings: SecuritySettings
 
+  private var settings: SecuritySettings { lines.settings }
+
+  /// Returns the findings about a service. Most services have nothing that could be cancelled, and cost no parsing.
+  ///
   /// - Parameter directives: The whole `[Service]` section of the service's unit.
-  public init(of service: Service, on node: Node, directives: [UnitFile.Directive]) {
-    self.service = service
-    self.node = node
-    lines = SandboxLines(directives, isRoot: service.identity.isRoot)
-    settings = lines.settings
+  public static func report(
+    on service: Service, of node: Node, directives: @autoclosure () -> [UnitFile.Directive]
+  ) -> Report {
+    guard
+      !service.sandbox.exceptions.isEmpty || !service.writablePaths.isEmpty
+        || service.sandbox.preset.value == Preset.none.name
+    else { return Report() }
+    let lines = SandboxLines(directives(), isRoot: service.identity.isRoot)
+    return CancelledSettings(service: service, node: node, lines: lines).report
   }
 
-  public var report: Report {
+  private var report: Report {
     var report = Report()
     if settings.isDynamic, service.sandbox.preset.value == Preset.none.name {
       report.add(
@@ -56,7 +67,7 @@ public struct CancelledSettings {
       report.add(finding(on: "the exception for `\(exception.key)`", at: exception.directive.span, cause))
     }
     for path in service.writablePaths {
-      guard let cause = cause(forWritablePath: path.value.description) else { continue }
+      guard let cause = cause(forWritablePath: path.value) else { continue }
       report.add(finding(on: "\(path.value) in `writes`", at: path.span, cause))
     }
     return report
@@ -111,7 +122,8 @@ public struct CancelledSettings {
           reason: "before systemd 255, \(other)= and all other filters imply it", remedy: noSandbox)
       }
       // A later systemd installs the filters with a capability, which it then has to give up.
-      let denied = ["capget", "capset", "prctl"].filter { !lines.allows(call: $0) }.joined(separator: " ")
+      let denied = ["capget", "capset", "prctl"].filter { !settings.allows(systemCalls: $0) }.joined(
+        separator: " ")
       guard !denied.isEmpty else { return nil }
       return Cause(
         reason: "a system call filter that denies \(denied) implies it",
@@ -129,7 +141,9 @@ public struct CancelledSettings {
         remedy: Self.exception("SystemCallFilter+", value: "adjtimex clock_adjtime")
           + ", or to set the clock `AmbientCapabilities+: {value: CAP_SYS_TIME, reason: …}`")
     case "RestrictRealtime":
-      guard !["sched_setattr", "sched_setscheduler"].contains(where: lines.allows(call:)) else { return nil }
+      guard !["sched_setattr", "sched_setscheduler"].contains(where: settings.allows(systemCalls:)) else {
+        return nil
+      }
       return Cause(
         reason: "the system call filter denies sched_setscheduler too",
         remedy: Self.exception("SystemCallFilter+", value: "sched_setscheduler"))
@@ -151,7 +165,7 @@ public struct CancelledSettings {
     let boundPaths = ["BindPaths", "BindReadOnlyPaths"].flatMap(paths(in:))
     let hidden = rules.map { String($0.prefix { $0 != " " }) }.filter { device in
       device.hasPrefix("/dev/") && !Self.pseudoDevices.contains(device)
-        && !boundPaths.contains { device.isAtOrBelow($0) }
+        && !boundPaths.contains { TargetPath(device)?.isAtOrBelow($0) == true }
     }
     guard settings.isOn("PrivateDevices"), !hidden.isEmpty else { return nil }
     return Cause(
@@ -171,7 +185,7 @@ public struct CancelledSettings {
 
   // MARK: Paths
 
-  private func cause(forWritablePath path: String) -> Cause? {
+  private func cause(forWritablePath path: TargetPath) -> Cause? {
     if let hidden = paths(in: "InaccessiblePaths").first(where: path.isAtOrBelow) {
       return Cause(
         reason: "InaccessiblePaths= hides \(hidden)", remedy: "take \(hidden) out of InaccessiblePaths")
@@ -181,29 +195,25 @@ public struct CancelledSettings {
     }
     for (directory, directive) in SandboxedDirectories.all
     where settings.isDynamic || lines.isRestricting(directive) {
-      guard path == directory else { continue }
+      guard path.description == directory else { continue }
       return Cause(
         reason: "\(directive)= keeps the service out of the host's \(directory)",
         remedy: userStep + Self.exception(directive, value: "no") + ", or name a directory inside it")
     }
-    guard settings.isOn("PrivateDevices"), path.isAtOrBelow("/dev"),
-      !["/dev/hugepages", "/dev/mqueue", "/dev/pts", "/dev/shm"].contains(where: path.isAtOrBelow),
-      !Self.pseudoDevices.contains(path)
+    guard settings.isOn("PrivateDevices"), TargetPath("/dev").map(path.isAtOrBelow) == true,
+      !Self.sharedDeviceDirectories.contains(where: path.isAtOrBelow),
+      !Self.pseudoDevices.contains(path.description)
     else { return nil }
     return Cause(reason: "PrivateDevices= hides it", remedy: Self.exception("PrivateDevices", value: "no"))
   }
 
-  private func paths(in directive: String) -> [String] {
-    lines.values(of: directive).flatMap(UnitWords.plain).map { word in
-      String(word.drop { $0 != "/" }.prefix { $0 != ":" })
+  private func paths(in directive: String) -> [TargetPath] {
+    lines.values(of: directive).flatMap(UnitWords.plain).compactMap { word in
+      TargetPath(String(word.drop { $0 != "/" }.prefix { $0 != ":" }))
     }
   }
 
   private static func exception(_ key: String, value: String) -> String {
     "add the exception `\(key): {value: \(value), reason: …}`"
   }
-}
-
-extension String {
-  fileprivate func isAtOrBelow(_ directory: String) -> Bool { (self + "/").hasPrefix(directory + "/") }
 }

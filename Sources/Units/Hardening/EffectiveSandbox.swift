@@ -11,17 +11,14 @@ public struct EffectiveSandbox: Sendable {
   /// Returns whether a directive belongs to the sandbox, so that `sandbox.except` takes it.
   public static func includes(directive: String) -> Bool { SandboxDirectives.known.contains(directive) }
 
-  /// Returns the system calls of a group such as `@chown`. A call stands for itself, and an unknown group for none.
-  private static func systemCalls(in name: String) -> [String] {
-    guard name.hasPrefix("@") else { return [name] }
-    let members = SystemCallSet.listed[name]?.split(whereSeparator: \.isWhitespace) ?? []
-    return members.flatMap { systemCalls(in: String($0)) }
+  /// Returns whether a directive's last value turns it on. A missing, empty or false value does not.
+  public static func isOn(_ value: String?) -> Bool {
+    guard let value else { return false }
+    return !value.isEmpty && ValueReading.boolean(value) != false
   }
 
-  /// Returns whether the filter lets a system call through, or all calls of a group.
-  public func allows(systemCalls name: String) -> Bool {
-    Self.systemCalls(in: name).allSatisfy { settings.badness(ofCalls: $0) > 0 }
-  }
+  /// Returns whether the filter is known to let a system call through, or all calls of a group.
+  public func allows(systemCalls name: String) -> Bool { settings.allows(systemCalls: name) }
 
   /// Returns whether the service can open sockets of a family such as `AF_PACKET`.
   public func allows(addressFamily: String) -> Bool { settings.allows(addressFamily) }

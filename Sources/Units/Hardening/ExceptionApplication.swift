@@ -87,7 +87,7 @@ struct ExceptionApplication {
   private func isAllowed(_ item: ListItem, by name: String) -> Bool {
     if SandboxDirectives.listKinds[name] == .filter, !lines.isRestricting(name) { return true }
     switch name {
-    case "SystemCallFilter": return lines.allows(call: item.text)
+    case "SystemCallFilter": return lines.settings.allows(systemCalls: item.text)
     case "RestrictAddressFamilies": return lines.settings.allows(item.text)
     case "CapabilityBoundingSet": return lines.settings.capabilities.contains(item.text.uppercased())
     default: return lines.values(of: name).contains { ListItem.items(in: $0, of: name).contains(item) }

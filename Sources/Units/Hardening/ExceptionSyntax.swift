@@ -53,12 +53,3 @@ enum ExceptionSyntax {
     return nil
   }
 }
-
-extension Sandbox.Exception {
-  /// The items of all its values.
-  var items: [Sourced<ListItem>] {
-    values.flatMap { value in
-      ListItem.items(in: value.value, of: directive.value).map { Sourced($0, value.origin) }
-    }
-  }
-}

@@ -1,3 +1,5 @@
+internal import SystemdUnits
+
 /// A check of `systemd-analyze security`. Weights and grades were measured with
 /// `--security-policy=`, which silences all checks but one, on systemd 252.
 struct ExposureCheck: Sendable {
@@ -62,7 +64,7 @@ struct ExposureCheck: Sendable {
     },
     ExposureCheck("NotifyAccess", 1000) { $0.scalar("NotifyAccess") != "all" },
     ExposureCheck("Delegate", 100) { settings in
-      settings.scalar("Delegate").map { SecuritySettings.boolean($0) == false } ?? true
+      settings.scalar("Delegate").map { ValueReading.boolean($0) == false } ?? true
     },
     ExposureCheck("UMask", 100, range: 10) { settings in
       let mask = settings.scalar("UMask").flatMap { Int($0, radix: 8) } ?? 0o022

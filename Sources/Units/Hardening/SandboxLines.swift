@@ -4,7 +4,15 @@ internal import SystemdUnits
 
 /// The lines of a sandbox while ports and exceptions change those of its preset.
 struct SandboxLines {
-  private var directives: [UnitFile.Directive]
+  /// Holds the parsed form of one state of the lines. Copies share it until their lines change.
+  private final class SettingsCache {
+    var settings: SecuritySettings?
+  }
+
+  private var directives: [UnitFile.Directive] {
+    didSet { cache = SettingsCache() }
+  }
+  private var cache: SettingsCache = .init()
   let isRoot: Bool
 
   init(_ directives: [UnitFile.Directive], isRoot: Bool) {
@@ -13,7 +21,12 @@ struct SandboxLines {
   }
 
   /// What systemd makes of the lines.
-  var settings: SecuritySettings { SecuritySettings(directives: directives) }
+  var settings: SecuritySettings {
+    if let settings = cache.settings { return settings }
+    let settings = SecuritySettings(directives: directives)
+    cache.settings = settings
+    return settings
+  }
 
   /// The lines by name. Those of one directive keep their order, because later ones change earlier ones.
   var sortedDirectives: [UnitFile.Directive] { directives.sorted { $0.key < $1.key } }
@@ -23,7 +36,7 @@ struct SandboxLines {
   /// Returns whether a directive is set, and not turned off or emptied.
   func isRestricting(_ key: String) -> Bool {
     guard let last = values(of: key).last else { return false }
-    return key == "CapabilityBoundingSet" || !(last.isEmpty || ValueReading.boolean(last) == false)
+    return key == "CapabilityBoundingSet" || EffectiveSandbox.isOn(last)
   }
 
   mutating func append(_ value: String, to key: String, origin: Origin) {
@@ -63,17 +76,12 @@ struct SandboxLines {
     if !isRoot || capability.name == "CAP_SETUID", !current.ambientCapabilities.contains(capability.name) {
       append(capability.name, to: "AmbientCapabilities", origin: origin)
     }
-    for call in capability.systemCalls where isRestricting("SystemCallFilter") && !allows(call: call) {
+    for call in capability.systemCalls
+    where isRestricting("SystemCallFilter") && !settings.allows(systemCalls: call) {
       append(call, to: "SystemCallFilter", origin: origin)
     }
     for family in capability.addressFamilies where !current.allows(family) {
       append(family, to: "RestrictAddressFamilies", origin: origin)
     }
-  }
-
-  /// Returns whether the filter is known to allow a call, or a whole group.
-  func allows(call name: String) -> Bool {
-    let calls = SystemCallSet(named: name)
-    return calls != .empty && settings.allowsAll(of: calls)
   }
 }

@@ -37,7 +37,7 @@ struct SecuritySettings {
   /// Reads a unit.
   init(_ unit: UnitFile) {
     isEarly =
-      unit.values("DefaultDependencies", in: "Unit").compactMap(Self.boolean).last == false
+      unit.values("DefaultDependencies", in: "Unit").compactMap(ValueReading.boolean).last == false
     for directive in unit.directives(in: "Service") { read(directive.key, directive.value) }
     // user@0.service runs as %i.
     if let user = scalars["User"], let name = UnitName(unit.name) {
@@ -58,12 +58,12 @@ struct SecuritySettings {
   func words(_ key: String) -> [String] { lists[key] ?? [] }
 
   /// Whether a boolean directive is on.
-  func isOn(_ key: String) -> Bool { scalars[key].flatMap(Self.boolean) ?? false }
+  func isOn(_ key: String) -> Bool { scalars[key].flatMap(ValueReading.boolean) ?? false }
 
   /// The value of a directive that is a boolean or one of some words: `yes`, `no` or the word.
   func graded(_ key: String, among words: Set<String>) -> String? {
     guard let value = scalars[key] else { return nil }
-    return words.contains(value) ? value : Self.boolean(value).map { $0 ? "yes" : "no" }
+    return words.contains(value) ? value : ValueReading.boolean(value).map { $0 ? "yes" : "no" }
   }
 
   /// Whether the account is transient; a `User=` that names the superuser makes it none.
@@ -116,8 +116,10 @@ struct SecuritySettings {
     return wanted.isSubset(of: calls.named) ? 0 : 10
   }
 
-  /// Returns whether `SystemCallFilter=` lets all of these calls pass.
-  func allowsAll(of wanted: SystemCallSet) -> Bool {
+  /// Returns whether `SystemCallFilter=` is known to let a call pass, or all calls of a group.
+  func allows(systemCalls name: String) -> Bool {
+    let wanted = SystemCallSet(named: name)
+    guard wanted != .empty else { return false }
     guard let calls else { return true }
     return calls.isAllowList ? wanted.isSubset(of: calls.named) : wanted.isDisjoint(with: calls.named)
   }
@@ -126,15 +128,6 @@ struct SecuritySettings {
   func allowsAny(of wanted: SystemCallSet) -> Bool {
     guard let calls else { return true }
     return calls.isAllowList ? !wanted.isDisjoint(with: calls.named) : !wanted.isSubset(of: calls.named)
-  }
-
-  /// A boolean as systemd reads one.
-  static func boolean(_ text: String) -> Bool? {
-    switch text.lowercased() {
-    case "1", "yes", "y", "true", "t", "on": true
-    case "0", "no", "n", "false", "f", "off": false
-    default: nil
-    }
   }
 
   private mutating func read(_ key: String, _ value: String) {
@@ -173,7 +166,7 @@ struct SecuritySettings {
   private mutating func restrictNamespaces(_ value: String, _ words: [String], _ isInverted: Bool) {
     if value.isEmpty {
       allowedNamespaces = nil
-    } else if let isRestricted = Self.boolean(value) {
+    } else if let isRestricted = ValueReading.boolean(value) {
       allowedNamespaces = isRestricted ? [] : Self.allNamespaces
     } else if isInverted {
       allowedNamespaces = namespaces.subtracting(words)

@@ -1,15 +1,15 @@
 import Diagnostics
-import FleetModel
+public import FleetModel
 import Hardening
-import SystemdUnits
+public import SystemdUnits
 
 /// Decides whether a service can execute files in its state, which systemd mounts with `noexec` for a dynamic user.
-struct ExecutableState {
+public struct ExecutableState {
   private let service: Service
   private let isMountedNoExec: Bool
   private let isOpened: Bool
 
-  init(of service: Service, on node: Node) {
+  public init(of service: Service, on node: Node) {
     self.service = service
     isMountedNoExec = Hardening.forbidsExecutingState(of: service, on: node)
     isOpened =
@@ -23,14 +23,22 @@ struct ExecutableState {
     return stateDirectories.map { Sourced($0, origin) }
   }
 
-  /// Reports a program that lies in the state, unless the `[Service]` section lets it be executed.
-  func report(onProgramIn section: [UnitFile.Directive]) -> Report {
-    guard isMountedNoExec, let start = section.last(where: { $0.key == "ExecStart" }),
-      let program = UnitWords.plain(start.value).first,
-      let directory = stateDirectories.first(where: { program.hasPrefix($0 + "/") })
-    else { return Report() }
+  /// Returns whether nothing can be executed in a state directory, because no `ExecPaths=` of the section opens it.
+  public func forbidsExecution(in directory: String, section: [UnitFile.Directive]) -> Bool {
+    guard isMountedNoExec else { return false }
     let executablePaths = section.filter { $0.key == "ExecPaths" }.flatMap { UnitWords.plain($0.value) }
-    guard !executablePaths.contains(where: { $0.contains(directory) }) else { return Report() }
+    return !executablePaths.contains { $0.drop { $0 != "/" }.hasPrefix(directory) }
+  }
+
+  /// Reports a program that lies in the state, unless the `[Service]` section lets it be executed.
+  func report(onProgramIn makeSection: @autoclosure () -> [UnitFile.Directive]) -> Report {
+    guard isMountedNoExec, !service.state.isEmpty else { return Report() }
+    let section = makeSection()
+    guard let start = section.last(where: { $0.key == "ExecStart" }),
+      let program = UnitWords.plain(start.value).first,
+      let directory = stateDirectories.first(where: { program.hasPrefix($0 + "/") }),
+      forbidsExecution(in: directory, section: section)
+    else { return Report() }
     return Report(
       Diagnostic(
         NodeUnitRules.programInState,

@@ -1,3 +1,4 @@
+import Bundles
 import Diagnostics
 import FleetModel
 import Hardening
@@ -9,7 +10,7 @@ import SystemdUnits
 /// brings up an instance, and each stop ends it, unless the stop comes from a mount.
 struct MountWatchUnit {
   static let fileName: String = stem + "@.service"
-  private static let stem: String = "imagegen-mounts"
+  private static let stem: String = BundleManifest.Unit.mountWatchStem
 
   private let isNixOS: Bool
 

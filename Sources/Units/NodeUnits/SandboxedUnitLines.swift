@@ -1,7 +1,7 @@
 import Diagnostics
-import FleetModel
+public import FleetModel
 import Hardening
-import SystemdUnits
+public import SystemdUnits
 
 extension UnitLines {
   /// Adds a service's sandbox, and what lets it use its own directories there.
@@ -21,12 +21,16 @@ extension UnitLines {
     report.merge(paths.report)
     report.merge(HiddenFiles.report(on: service, in: paths.sandbox))
     guard !sandbox.report.hasErrors else { return }
-    let rawDirectives = service.rawDirectives.filter { $0.section == "Service" }.map {
-      UnitFile.Directive($0.key, $0.value.value, $0.value.origin)
-    }
-    let section = directives + rawDirectives
-    report.merge(CancelledSettings(of: service, on: node, directives: section).report)
-    report.merge(ExecutableState(of: service, on: node).report(onProgramIn: section))
+    report.merge(CancelledSettings.report(on: service, of: node, directives: serviceSection(of: service)))
+    report.merge(ExecutableState(of: service, on: node).report(onProgramIn: serviceSection(of: service)))
+  }
+
+  /// Returns these lines, followed by those that the profile adds to `[Service]`.
+  private func serviceSection(of service: Service) -> [UnitFile.Directive] {
+    directives
+      + service.rawDirectives.filter { $0.section == "Service" }.map {
+        UnitFile.Directive($0.key, $0.value.value, $0.value.origin)
+      }
   }
 
   mutating func addExecutableState(of service: Service, on node: Node) {
@@ -36,7 +40,7 @@ extension UnitLines {
   /// Points `HOME` to the service's first state directory, where programs can keep their caches and settings.
   mutating func addHome(of service: Service, on node: Node) {
     guard node.compatibility.includes(.homeInState), let directory = service.state.first,
-      !service.identity.isRoot, !service.setsHome,
+      !service.identity.isRoot, !service.setsHome(in: serviceSection(of: service)),
       !node.accounts.contains(where: { $0.name.value == service.user && $0.home != nil })
     else { return }
     addWord(
@@ -46,11 +50,10 @@ extension UnitLines {
 }
 
 extension Service {
-  fileprivate var setsHome: Bool {
+  /// Returns whether the service gets `HOME` from its variables, or from a line of its `[Service]` section.
+  public func setsHome(in section: [UnitFile.Directive]) -> Bool {
     let names = plainVariables.map(\.name.value) + (secretEnvironment?.variables ?? []).map(\.name)
-    let assignments = rawDirectives.filter { $0.key == "Environment" }.flatMap {
-      UnitWords.plain($0.value.value)
-    }
+    let assignments = section.filter { $0.key == "Environment" }.flatMap { UnitWords.names($0.value) }
     return names.contains { $0.description == "HOME" } || assignments.contains { $0.hasPrefix("HOME=") }
   }
 }

@@ -65,7 +65,5 @@ struct WritablePaths {
 
   private func value(of key: String) -> String? { sandbox.last { $0.key == key }?.value }
 
-  private func isOn(_ key: String) -> Bool {
-    value(of: key).map { !$0.isEmpty && ValueReading.boolean($0) != false } ?? false
-  }
+  private func isOn(_ key: String) -> Bool { EffectiveSandbox.isOn(value(of: key)) }
 }

@@ -73,11 +73,10 @@ public struct ProfileChange: Sendable {
     defer { service.sandbox.exceptions = exceptions }
     let own = exceptions.indices.filter { exceptions[$0].directive.value == directive }
     if let index = own.first(where: {
-      exceptions[$0].operation == .remove && exceptions[$0].items.contains(item)
+      exceptions[$0].operation == .remove && exceptions[$0].itemTexts.contains(item)
     }) {
-      let remaining = exceptions[index].items.filter { $0 != item }
-      exceptions[index].values = [Sourced(remaining.joined(separator: " "), Self.origin)]
-      if remaining.isEmpty { exceptions.remove(at: index) }
+      exceptions[index].removeItem(item)
+      if exceptions[index].values.isEmpty { exceptions.remove(at: index) }
       return
     }
     guard let index = own.first(where: { exceptions[$0].operation == .add }) else {
@@ -129,9 +128,4 @@ public struct ProfileChange: Sendable {
       directive: Sourced(directive, origin), values: [Sourced(value, origin)], reason: Sourced(reason, origin)
     )
   }
-}
-
-extension Sandbox.Exception {
-  /// The words of all of its values.
-  var items: [String] { values.flatMap { $0.value.split(separator: " ").map(String.init) } }
 }

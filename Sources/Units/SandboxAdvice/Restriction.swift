@@ -1,3 +1,5 @@
+internal import Hardening
+
 /// A sandbox directive that an exception lifts as a whole.
 public struct Restriction: Hashable, Sendable {
   public let directive: String
@@ -56,7 +58,6 @@ public struct Restriction: Hashable, Sendable {
 
   /// Returns whether a value of the directive restricts a program more than `openValue` does.
   func isInForce(withValue value: String?) -> Bool {
-    guard let value else { return false }
-    return value != openValue && !["", "no", "false", "off", "0"].contains(value.lowercased())
+    value != openValue && EffectiveSandbox.isOn(value)
   }
 }

@@ -60,7 +60,7 @@ extension ServiceSandbox {
       let directive = exception.directive.value
       if Self.tighteningDirectives.contains(directive) { return [.droppingException(exception.key)] }
       guard exception.operation == .remove else { return [] }
-      return exception.items.map { .adding($0, to: directive) }
+      return exception.itemTexts.map { .adding($0, to: directive) }
     }
   }
 

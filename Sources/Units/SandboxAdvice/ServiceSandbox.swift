@@ -37,21 +37,15 @@ public struct ServiceSandbox: Sendable {
 
   /// Whether the service lacks HOME, or has one that it cannot write to because its account has no home.
   var lacksHome: Bool {
-    let variables = unit.values("Environment", in: "Service")
-    let isSet =
-      variables.contains { $0.hasPrefix("HOME=") || $0.hasPrefix("\"HOME=") }
-      || service.plainVariables.contains { $0.name.value.description == "HOME" }
     // The instances of a template each have their own state, so no single path suits them all.
-    return !isSet && service.instances.isEmpty
+    !service.setsHome(in: unit.directives(in: "Service")) && service.instances.isEmpty
   }
 
   /// The state directories in which systemd lets nothing be executed.
   var unexecutableState: [String] {
-    guard Hardening.forbidsExecutingState(of: service, on: node) else { return [] }
-    let executable = unit.values("ExecPaths", in: "Service").flatMap { $0.split(separator: " ") }
-    return service.state.map(\.hostPath.value).filter { directory in
-      !executable.contains { $0.trimmingPrefix("-").hasPrefix(directory) }
-    }
+    let state = ExecutableState(of: service, on: node)
+    let section = unit.directives(in: "Service")
+    return service.state.map(\.hostPath.value).filter { state.forbidsExecution(in: $0, section: section) }
   }
 
   /// Returns whether the profile sets a directive under `unit`, where it overrides every exception.

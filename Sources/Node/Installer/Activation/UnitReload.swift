@@ -39,10 +39,11 @@ struct UnitReload {
 
   /// Stops the instances of a release's mount watch if its template is gone. Their services may well keep running.
   private func stopMountWatches(of release: InstalledRelease?) {
-    let path = NodePaths.unitDirectory + "imagegen-mounts@.service"
+    let stem = BundleManifest.Unit.mountWatchStem
+    let path = NodePaths.unitDirectory + stem + "@.service"
     guard release?.paths.contains(path) == true else { return }
     let isGone = ignoringIOErrors { () throws(InstallerError) in try context.tree.find(path) == nil }
-    if isGone == true { manager.stopRemovedUnits(["imagegen-mounts@*.service"], extraSeconds: 0) }
+    if isGone == true { manager.stopRemovedUnits([stem + "@*.service"], extraSeconds: 0) }
   }
 
   /// Warns about removed units that have failed, and keeps them from staying among the host's failed units.

@@ -1,4 +1,5 @@
 import Diagnostics
+import FleetModel
 import SystemdUnits
 import UnitGraphs
 
@@ -56,7 +57,7 @@ enum Readiness {
   private static func awaitsHealth(of other: UnitCase, in item: UnitCase) -> Bool {
     let earlier = item.dependencies.filter { $0.kind == .after }.compactMap { item.context.unit(at: $0.to) }
     return ([item] + earlier).contains { wait in
-      wait.unit.name.description.contains("-awaits-")
+      wait.unit.name.description.contains(ServiceHealthWait.unitNameInfix)
         && wait.unit.values(.after).contains(other.unit.name.description)
     }
   }
