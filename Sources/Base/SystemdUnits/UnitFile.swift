@@ -11,6 +11,8 @@ public struct UnitFile: Sendable {
     public var value: String
     /// Why.
     public var origin: Origin
+    /// The lint rule that does not apply to this line. The file says so in a comment above it.
+    public var ignoredRule: Code?
 
     /// Makes a directive.
     public init(_ key: String, _ value: String, _ origin: Origin) {
@@ -74,6 +76,7 @@ public struct UnitFile: Sendable {
       if !bytes.isEmpty { bytes.append(10) }
       bytes += "[\(section.name)]\n".utf8
       for directive in section.directives {
+        if let rule = directive.ignoredRule { bytes += "# imagegen: ignore[\(rule)]\n".utf8 }
         bytes += directive.key.utf8
         bytes.append(UInt8(ascii: "="))
         bytes += directive.value.utf8

@@ -23,13 +23,8 @@ public enum NodeUnitLint {
   public static func report(
     on files: [UnitFile], of node: Node, settings: LintSettings, stock: StockKnowledge
   ) -> Report {
-    let literals = Set(node.services.flatMap(\.environment).filter(\.isLiteral).compactMap(\.value.span))
     let marked = MarkedUnits(files, of: node)
-    let report = marked.restate(findings(in: marked.files, of: node, settings: settings, stock: stock))
-    return report.filter { finding in
-      // `{literal: …}` states that the program expands the value itself.
-      !(finding.span.map(literals.contains) ?? false) || finding.code.description != "EN005"
-    }
+    return marked.restate(findings(in: marked.files, of: node, settings: settings, stock: stock))
   }
 
   private static func findings(

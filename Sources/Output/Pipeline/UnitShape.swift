@@ -18,6 +18,7 @@ struct UnitShape: Hashable, Sendable {
         for directive in section.directives {
           add(directive.key, end: 0xfd)
           if !directive.namesNode { add(directive.value, end: 0xfc) }
+          if let rule = directive.ignoredRule { add(rule.description, end: 0xfb) }
         }
       }
     }

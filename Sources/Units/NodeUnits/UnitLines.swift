@@ -39,7 +39,12 @@ struct UnitLines {
       refuse(name, entry.value.origin)
       return
     }
-    add("Environment", value, entry.value.origin)
+    var directive = UnitFile.Directive("Environment", value, entry.value.origin)
+    // `{literal: …}` states that the program expands the value itself.
+    if entry.isLiteral, VariableReference.seemsToExpectExpansion(entry.value.value[...]) {
+      directive.ignoredRule = Code("EN005")
+    }
+    directives.append(directive)
   }
 
   mutating func addNetwork() {

@@ -7,12 +7,14 @@ internal import SystemdUnits
 /// The linter knows nothing of profiles, and many directives share a profile line or have none. The marks tell exactly
 /// which directive a finding is about, so that it can be restated in the profile's terms.
 struct MarkedUnits {
+  private typealias Position = (file: Int, section: Int, directive: Int)
+
   /// The units to lint.
   private(set) var files: [UnitFile]
   private let originals: [UnitFile]
   private let node: Node
   /// The position of the directive with each mark.
-  private var positions: [(file: Int, section: Int, directive: Int)] = []
+  private var positions: [Position] = []
 
   /// No registry has so many sources.
   private static let source: SourceID = .init(index: .max)
@@ -33,8 +35,16 @@ struct MarkedUnits {
   }
 
   /// Moves the findings about `files` to the lines of the profiles, and gives them help that names the profiles' keys.
+  ///
+  /// It drops those that a directive ignores, as the linter does for the comment in the written unit.
   func restate(_ report: Report) -> Report {
-    report.diagnostics.reduce(into: Report()) { $0.add(restate($1)) }
+    report.diagnostics.filter { !isIgnored($0) }.reduce(into: Report()) { $0.add(restate($1)) }
+  }
+
+  private func isIgnored(_ finding: Diagnostic) -> Bool {
+    guard let position = position(at: finding.span) else { return false }
+    let section = originals[position.file].sections[position.section]
+    return section.directives[position.directive].ignoredRule == finding.code
   }
 
   private func restate(_ finding: Diagnostic) -> Diagnostic {
@@ -55,11 +65,15 @@ struct MarkedUnits {
     return restated
   }
 
-  private func setting(at span: Span?) -> GeneratedSetting? {
+  private func position(at span: Span?) -> Position? {
     guard let span, span.source == Self.source, positions.indices.contains(Int(span.start)) else {
       return nil
     }
-    let position = positions[Int(span.start)]
+    return positions[Int(span.start)]
+  }
+
+  private func setting(at span: Span?) -> GeneratedSetting? {
+    guard let position = position(at: span) else { return nil }
     let unit = originals[position.file]
     let section = unit.sections[position.section]
     return GeneratedSetting(section.directives[position.directive], in: section.name, of: unit, on: node)

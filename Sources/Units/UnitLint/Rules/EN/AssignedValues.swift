@@ -59,7 +59,8 @@ enum AssignedValues {
     expansion, traits: [.judgesValue],
     .settings(of: [.environment]) { item, report in
       guard item.setting.value.utf8.contains(where: { [0x24, 0x60, 0x7e].contains($0) }) else { return }
-      for (word, name, value) in assignments(item.setting.value) where expects(value) {
+      for (word, name, value) in assignments(item.setting.value)
+      where VariableReference.seemsToExpectExpansion(value) {
         report.add(
           item.atValue(
             expansion, "systemd does not expand '\(word.text)'", word.range,
@@ -173,22 +174,6 @@ enum AssignedValues {
       guard let equals = word.text.utf8.firstIndex(of: UInt8(ascii: "=")) else { return nil }
       return (word, word.text[..<equals], word.text[word.text.utf8.index(after: equals)...])
     }
-  }
-
-  /// Whether a value looks as if a shell should read it: variables in capitals, commands, homes.
-  static func expects(_ value: Substring) -> Bool {
-    if value.hasPrefix("~/") || value.contains(":~/") || value.contains("$(") { return true }
-    if value.utf8.count > 2, value.hasPrefix("`"), value.hasSuffix("`") { return true }
-    var rest = value.utf8[...]
-    while let dollar = rest.firstIndex(of: UInt8(ascii: "$")) {
-      let isEscaped =
-        dollar > value.utf8.startIndex && [0x5c, 0x24].contains(value.utf8[value.utf8.index(before: dollar)])
-      rest = rest[rest.index(after: dollar)...]
-      if rest.first == UInt8(ascii: "{") { rest = rest.dropFirst() }
-      let name = rest.prefix { (0x41...0x5a).contains($0) || (0x30...0x39).contains($0) || $0 == 0x5f }
-      if !isEscaped, name.count > 1, VariableReference.isName(name) { return true }
-    }
-    return false
   }
 
   /// Some variables exist only with the setting that they are for (systemd.exec(5)).

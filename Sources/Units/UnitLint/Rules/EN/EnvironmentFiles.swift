@@ -126,7 +126,9 @@ enum EnvironmentFiles {
     expansion,
     .settings(of: [.environmentFile]) { item, report in
       guard let file = EnvironmentText(item),
-        let line = file.lines.first(where: { !$0.isSingleQuoted && AssignedValues.expects($0.source[...]) })
+        let line = file.lines.first(where: {
+          !$0.isSingleQuoted && VariableReference.seemsToExpectExpansion($0.source[...])
+        })
       else { return }
       report.add(
         item.atValue(
