@@ -59,6 +59,7 @@ extension Compatibility {
     case dataOfOptionalDependencies
     case passwordsInAllURLs
     case onlyUsedFlakeModules
+    case lintedShippedUnits
     case pathOfExistingUnits
     case savedClusterMembers
     case majorityBeforeBackup
@@ -254,6 +255,12 @@ extension Compatibility.Change {
         situation: "The files in a generated flake's `modules` directory",
         before: "all of imagegen's",
         after: "those that its nodes use")
+    case .lintedShippedUnits:
+      .init(
+        since: "0.6.0",
+        situation: "A unit or drop-in in a service's `files` has a mistake that `lint` reports as an error",
+        before: "warning",
+        after: "error")
     case .pathOfExistingUnits:
       .init(
         since: "0.6.0",

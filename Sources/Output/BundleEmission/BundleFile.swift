@@ -202,7 +202,8 @@ public enum BundleContents {
           }
           continue
         }
-        known[file.path.value] = (file.owner.value, fileClass)
+        let isUnit = file.path.value.description.hasPrefix(unitFolder)
+        known[file.path.value] = (file.owner.value, isUnit ? .unit : fileClass)
         if case .environment = file.content {
           known[file.path.value] = (file.owner.value, .environment)
         }

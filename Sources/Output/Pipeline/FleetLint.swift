@@ -1,5 +1,6 @@
 public import Diagnostics
 public import FleetModel
+internal import NodeUnits
 public import SystemdUnits
 internal import UnitGraphs
 public import UnitLint
@@ -43,8 +44,9 @@ public struct FleetLint {
 
   /// Records the findings about a node's units, except for the errors that would stop its build, which it returns.
   private mutating func lint(_ shape: UnitShape, of node: Node) -> Report {
-    unitCount += shape.units.count { !$0.isDropIn }
-    dropInCount += shape.units.count(where: \.isDropIn)
+    let shippedFiles = node.shippedUnitFiles
+    unitCount += shape.units.count { !$0.isDropIn } + shippedFiles.count { !$0.isInSubdirectory }
+    dropInCount += shape.units.count(where: \.isDropIn) + shippedFiles.count(where: \.isInSubdirectory)
     let found = memo.report(
       on: shape, of: node, knowledge: KnowledgeSummary(of: node, units: shape.units).bytes
     ) {

@@ -29,7 +29,7 @@ struct KnowledgeSummary {
       for file in service.files { add(path: file.path.value.description, mode: file.mode.bits) }
     }
     for delivery in node.deliveries { add(path: delivery.path.value.description, mode: delivery.mode.bits) }
-    for account in node.accounts { add(account.name.value.description) }
+    for name in NodeKnowledge.accountNames(of: node) { add(name) }
   }
 
   private mutating func add(path: String, mode: UInt16) {

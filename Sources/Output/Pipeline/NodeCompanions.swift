@@ -3,14 +3,18 @@ internal import CompanionLint
 public import Diagnostics
 public import FleetModel
 internal import NodeFiles
+internal import SystemdUnits
 internal import UnitGraphs
 public import UnitLint
 
-/// What a build writes for a node's networkd, tmpfiles.d, sysusers.d and Podman, be it generated or a file of a service.
+/// What a build writes for a node's networkd, tmpfiles.d, sysusers.d and Podman, be it generated or a file of a service,
+/// and the units among the files of its services.
 public struct NodeCompanions: Sendable {
   @Indirect private var node: Node
   /// By the index of their sources, which no registry has.
-  private var written: [(path: String, origin: Origin, file: CompanionFile)] = []
+  private var written: [(path: String, origin: Origin, bytes: [UInt8])] = []
+  private var files: [CompanionFile] = []
+  private var shippedUnits: ShippedUnitLint = .init()
 
   public init(of node: Node) { self.init(NodeFiles.artifacts(for: node, units: []).value ?? [], of: node) }
 
@@ -21,18 +25,23 @@ public struct NodeCompanions: Sendable {
         name.hasPrefix("files/"), case let path = String(name.dropFirst("files".count))
       else { continue }
       let source: SourceID = SourceID(index: UInt32(written.count))
-      guard let file = CompanionFile(path: path, bytes: bytes, form: .installed, source: { source }) else {
+      if let location = UnitSearchPath.Location(ofFile: path) {
+        shippedUnits.addFile(at: location, bytes: bytes, source: source)
+      } else if let file = CompanionFile(path: path, bytes: bytes, form: .installed, source: { source }) {
+        files.append(file)
+      } else {
         continue
       }
-      written.append((path, artifact.origin, file))
+      written.append((path, artifact.origin, bytes))
     }
   }
 
-  public var count: Int { written.count }
+  /// The number of files that are not units or their drop-ins.
+  public var count: Int { files.count }
 
   /// The services that its Quadlets become.
   var units: [String] {
-    let files: [CompanionFile] = written.map(\.file).filter(\.isQuadlet)
+    let files: [CompanionFile] = self.files.filter(\.isQuadlet)
     guard !files.isEmpty else { return [] }
     return HostCompanions(files, among: CompanionSet(files, isOneHost: true)).entries.map(\.path)
   }
@@ -49,10 +58,10 @@ public struct NodeCompanions: Sendable {
       settings.isVersionGiven = node.target.known != nil || node.target.systemdVersion.span != nil
       if settings.isVersionGiven { settings.systemdVersion = node.target.leastSystemdVersion }
     }
-    let files: [CompanionFile] = written.map(\.file)
     let companions: HostCompanions = HostCompanions(files, among: CompanionSet(files, isOneHost: true))
     var report: Report = Report()
     for finding in companions.lint(settings).diagnostics { report.add(inProfile(finding)) }
+    for finding in shippedUnits.findings(on: node, settings: settings) { report.add(inProfile(finding)) }
     return report
   }
 
@@ -61,8 +70,8 @@ public struct NodeCompanions: Sendable {
     finding.node = node.name.value.description
     (finding.span, finding.related, finding.isPath, finding.fix) = (node.name.span, [], false, nil)
     guard let span = found.span else { return finding }
-    let (path, origin, file) = written[Int(span.source.index)]
-    let line: Int = file.bytes.prefix(Int(span.start)).count { $0 == 0x0a } + 1
+    let (path, origin, bytes) = written[Int(span.source.index)]
+    let line: Int = bytes.prefix(Int(span.start)).count { $0 == 0x0a } + 1
     finding.message = "line \(line) of \(path): \(found.message)"
     finding.span = origin.span ?? node.name.span
     return finding

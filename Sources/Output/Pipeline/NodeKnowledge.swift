@@ -47,12 +47,17 @@ public enum NodeKnowledge {
     var accounts = KnownAccounts()
     // The preset for virtual machines uses this group, which every system with udev has.
     accounts.groups.insert("kvm")
-    for account in node.accounts {
-      let name = account.name.value.description
+    for name in accountNames(of: node) {
       accounts.users.insert(name)
       accounts.groups.insert(name)
     }
     files.accounts = accounts
     return files
+  }
+
+  /// Returns the accounts that imagegen creates, and those that the package or module of an `existing-unit` brings.
+  static func accountNames(of node: Node) -> [String] {
+    let packageAccounts = node.services.compactMap { $0.existingUnit == nil ? nil : $0.user }
+    return (node.accounts.map(\.name.value) + packageAccounts).map(\.description)
   }
 }

@@ -67,21 +67,8 @@ struct UnitReader {
   private static let maximum = 1_000_000
   /// systemd refuses larger ones as well (conf-parser.c).
   private static let maximumBytes = 1 << 20
-  /// Where systemd looks below a root, the administrator's first (systemd.unit(5)).
-  private static let systemPath = [
-    "/etc/systemd/system.control", "/run/systemd/system.control", "/run/systemd/transient",
-    "/run/systemd/generator.early", "/etc/systemd/system", "/etc/systemd/system.attached",
-    "/run/systemd/system",
-    "/run/systemd/system.attached", "/run/systemd/generator", "/usr/local/lib/systemd/system",
-    "/usr/lib/systemd/system", "/lib/systemd/system", "/run/systemd/generator.late",
-  ]
-  /// The same for the units of all users.
-  private static let userPath = [
-    "/etc/xdg/systemd/user", "/etc/systemd/user", "/run/systemd/user", "/usr/local/share/systemd/user",
-    "/usr/share/systemd/user", "/usr/local/lib/systemd/user", "/usr/lib/systemd/user",
-  ]
   /// The layer of units that are only known because links name them: any other directory's count for more.
-  static let linkedLayer = systemPath.count
+  static let linkedLayer = UnitSearchPath.system.count
 
   /// The layer of services that are made of other files: a unit file of that name counts for more.
   static let madeLayer = linkedLayer - 1
@@ -94,7 +81,7 @@ struct UnitReader {
     self.taken = taken
     self.registry = registry
     self.installedAs = installedAs
-    searchPath = isOfUsers ? Self.userPath : Self.systemPath
+    searchPath = isOfUsers ? UnitSearchPath.user : UnitSearchPath.system
     self.root = root.map(WorkingFolder.trimmed)
     paths = RootPaths(root: root ?? "/")
   }
@@ -121,7 +108,7 @@ struct UnitReader {
       case .success, .failure: break
       }
     }
-    guard searchPath == Self.systemPath, !entries.isEmpty else { return }
+    guard searchPath == UnitSearchPath.system, !entries.isEmpty else { return }
     readScripts(shown: (root == "/" ? "" : root) + GeneratedUnits.scriptDirectory)
   }
 

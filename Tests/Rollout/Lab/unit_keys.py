@@ -134,3 +134,29 @@ class Keys(ProbedCase):
 
 class Debian12(Keys):
     debian = "12"
+
+
+class ShippedUnit(ProbedCase):
+    """A service brings the file of its `existing-unit`."""
+
+    def declare_mount(self, path, size):
+        text = f"[Mount]\nWhat=none\nWhere=/srv/media\nType=tmpfs\nOptions=size={size}\n"
+        findings = self.declare({"media": {"existing-unit": "srv-media.mount", "files": {"unit": {"path": path, "text": text}}},
+                                 "app": SLEEPER | {"user": "app", "requires": ["media"], "writes": ["/srv/media"]}}, "0.6.0")
+        self.assertEqual(dict(findings), {})
+
+    def assert_app_sees(self, size):
+        self.assertEqual(self.on("findmnt --task $(systemctl show -P MainPID app) -no SIZE /srv/media | tail -n 1").strip(), size)
+
+    def test_the_unit_starts_changes_and_ends_with_its_release(self):
+        self.declare_mount("/usr/local/lib/systemd/system/srv-media.mount", "1M")
+        path = re.search(r"give its file `path: (\S+)`", self.lab.deploy("--start-empty", 1))[1]
+        for size in "1M", "2M":
+            self.declare_mount(path, size)
+            self.deploy()
+            self.assert_app_sees(size)
+        self.lab.run("imagegen rollback probed --yes")
+        self.assert_app_sees("1M")
+        self.declare({"app": SLEEPER})
+        self.deploy()
+        self.assertEqual(self.on("findmnt /srv/media; systemctl list-unit-files --no-legend srv-media.mount; true"), "")

@@ -1,5 +1,9 @@
 /// Paths that are somebody else's to write.
 enum ReservedPath {
+  private static let unitDirectory: String = "/etc/systemd/system"
+  private static let shareReference: String =
+    #"see "Mount a network share" in the manual (apps/data-and-jobs.md)"#
+
   private static let files: Set = [
     "/etc/passwd", "/etc/shadow", "/etc/group", "/etc/gshadow", "/etc/sudoers", "/etc/fstab", "/etc/hosts",
     "/etc/hostname",
@@ -10,7 +14,7 @@ enum ReservedPath {
     ("/run", "cleared at every boot"), ("/var/run", "cleared at every boot"),
     ("/var/lock", "cleared at every boot"),
     ("/tmp", "cleared automatically"), ("/nix", "managed by Nix"), ("/boot", "managed by the boot loader"),
-    ("/etc/systemd/system", "reserved for units"), ("/run/systemd", "managed by systemd"),
+    (unitDirectory, "reserved for units"), ("/run/systemd", "managed by systemd"),
   ]
 
   /// Why a file of a service cannot be there; `nil` when it can.
@@ -20,6 +24,33 @@ enum ReservedPath {
       return "managed by imagegen"
     }
     return folders.first { path == $0.path || path.hasPrefix($0.path + "/") }?.reason
+  }
+
+  /// Returns the path at which a service may have the file of its `existing-unit`.
+  static func path(ofUnit unit: String) -> String { unitDirectory + "/" + unit }
+
+  /// Returns what to do instead of giving a service a file at a reserved path.
+  static func advice(forFile path: String, of service: String) -> String {
+    if path == "/etc/fstab" { return "give each mount a unit of its own; \(shareReference)" }
+    guard let directory = [unitDirectory, "/run/systemd/system"].first(where: { path.hasPrefix($0 + "/") })
+    else { return generalAdvice(for: path, of: service) }
+    let name = String(path.dropFirst(directory.count + 1).prefix { $0 != "/" })
+    if name.hasSuffix(".d"), Grammar.hasUnitSuffix(String(name.dropLast(2))) {
+      return
+        "remove the file, and put its directives under `unit` in the service that runs \(name.dropLast(2))"
+    }
+    guard ExistingUnit.name(name) == name else {
+      return "use a path in /usr/local/lib/systemd/system for a unit that `existing-unit` cannot name"
+    }
+    let move = directory == unitDirectory ? "" : ", at \(Self.path(ofUnit: name))"
+    return "put the file into a service with `existing-unit: \(name)`\(move); \(shareReference)"
+  }
+
+  /// Returns what to do instead of using a reserved path, whatever it was meant for.
+  static func generalAdvice(for path: String, of service: String) -> String {
+    path == "/etc/hosts"
+      ? "remove it, and add the names to the host's own file, where a release keeps them"
+      : "use a path in /etc/\(service), /opt or /srv"
   }
 
   /// Returns why a secret cannot be at this path, or `nil` if it can.

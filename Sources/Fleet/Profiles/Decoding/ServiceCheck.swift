@@ -146,9 +146,8 @@ struct ServiceCheck {
     {
       reserved("/run/" + name, owner, at: node.span)
     }
-    let files =
-      tree.named("files").compactMap { $0.node["path"] }
-      + [tree["environment-file"]?["path"]].compactMap { $0 }
+    checkFilePaths()
+    let files = [tree["environment-file"]?["path"]].compactMap { $0 }
     let secrets = tree.named("credentials").flatMap { _, node in
       [node["path"]].compactMap { $0 } + (node["paths"]?.entries ?? []).map(\.value)
     }
@@ -159,9 +158,27 @@ struct ServiceCheck {
       guard let path = node.scalarText, let owner else { continue }
       add(
         ProfileRules.reservedPath, "\(path) is \(owner)", at: node.span,
-        help: path == "/etc/hosts"
-          ? "remove it, and add the names to the host's own file, where a release keeps them"
-          : "use a path in /etc/\(name), /opt or /srv")
+        help: ReservedPath.generalAdvice(for: path, of: name))
+    }
+  }
+
+  /// Reports the reserved paths in `files`. A service may bring the file of its own `existing-unit`.
+  private mutating func checkFilePaths() {
+    let unitPath = tree["existing-unit"]?.scalarText.flatMap(ExistingUnit.name).map(
+      ReservedPath.path(ofUnit:))
+    for (_, file) in tree.named("files") {
+      guard let node = file["path"], let path = node.scalarText else { continue }
+      if path != unitPath {
+        guard let owner = ReservedPath.owner(of: PathText.normalizedDirectory(path)) else { continue }
+        add(
+          ProfileRules.reservedPath, "\(path) is \(owner)", at: node.span,
+          help: ReservedPath.advice(forFile: path, of: name))
+      } else if file["keep"] != nil || file.hasSecretValue {
+        add(
+          ProfileRules.reservedPath, "\(path) is a unit, which cannot have `keep` or a secret's value",
+          at: node.span,
+          help: "remove that; give a secret a `path` under `credentials`, and name that path in the unit")
+      }
     }
   }
 

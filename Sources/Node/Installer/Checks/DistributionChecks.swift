@@ -66,11 +66,20 @@ final class DistributionChecks: NodeCheck {
       help: "begin the file with the line `Include /etc/ssh/sshd_config.d/*.conf`")
   }
 
-  /// Checks that the node has, or can generate, each unit that the release uses but does not contain.
+  /// Checks that the node has, or can generate, each unit that the release uses but has not generated.
   private func checkExistingUnits() throws(InstallerError) {
-    let existingUnits = manifest.units.filter { $0.isExisting }
+    // A service may bring the file of its unit, which can be read only once the whole bundle has arrived.
+    let unreadPaths = inspection.bundle == nil ? manifest.files.map { $0.path } : []
+    let existingUnits = manifest.units.filter {
+      $0.isExisting && !unreadPaths.contains(NodePaths.unitDirectory + $0.name)
+    }
     guard !existingUnits.isEmpty else { return }
-    let index = try UnitIndex(tree, texts: [:], links: [:], excluding: Set(active?.links.keys.sorted() ?? []))
+    var texts: [String: [UInt8]] = [:]
+    for path in existingUnits.map({ NodePaths.unitDirectory + $0.name }) {
+      texts[path] = inspection.texts[path]
+    }
+    let index = try UnitIndex(
+      tree, texts: texts, links: [:], excluding: Set(active?.links.keys.sorted() ?? []))
     for unit in existingUnits {
       if !manifest.host.quadletUnits.contains(unit.name) {
         try checkExistingUnit(named: unit.name, needsReload: unit.conduct?.reloads != nil, in: index)
@@ -87,9 +96,12 @@ final class DistributionChecks: NodeCheck {
     named name: String, needsReload: Bool, in index: UnitIndex
   ) throws(InstallerError) {
     guard let unit = try index.loadUnit(named: name) else {
+      let isShippedElsewhere = manifest.files.contains { NodePaths.lastComponent(of: $0.path) == name }
       return addFinding(
         .requiredUnit, "the node has no such unit", subject: name,
-        help: "correct `existing-unit`, or add its package to `packages`")
+        help: isShippedElsewhere
+          ? "give its file `path: /\(NodePaths.unitDirectory)\(name)`"
+          : "correct `existing-unit`, or add its package to `packages`")
     }
     if unit.isMasked {
       addFinding(.mask, "\(name) is masked", subject: name, help: "run `systemctl unmask \(name)`")

@@ -71,7 +71,10 @@ struct ReleaseBuilder {
     let existingUnits = bundle.manifest.units.filter { $0.isExisting }.map { $0.name }
     guard !links.isEmpty || !existingUnits.isEmpty else { return [:] }
     let activeLinks = try context.releases.loadActive()?.links ?? [:]
-    let index = try UnitIndex(tree, texts: [:], links: [:], excluding: Set(activeLinks.keys))
+    let shippedFiles = try readUnitFiles().filter {
+      existingUnits.contains(NodePaths.lastComponent(of: $0.key))
+    }
+    let index = try UnitIndex(tree, texts: shippedFiles, links: [:], excluding: Set(activeLinks.keys))
     for unit in existingUnits {
       let path = NodePaths.unitDirectory + "multi-user.target.wants/" + unit
       if bundle.manifest.host.quadletUnits.contains(unit) { links[path] = "/run/systemd/generator/" + unit }

@@ -2,7 +2,9 @@ internal import CompanionLint
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
+internal import FleetModel
 internal import Host
+internal import NodeUnits
 internal import Pipeline
 internal import SystemdUnits
 internal import UnitGraphs
@@ -33,8 +35,10 @@ struct LintCoverage {
       asked.filter {
         $0.path.hasSuffix(".conf") && UnitSearch.isPartOfUnit(WorkingFolder.parent(of: $0.path))
       }.map(\.source))
-    units = hosts.reduce(unitFiles.count) { $0 + $1.generated.count }
-    dropIns = dropInFiles.count
+    let shippedFiles = hosts.flatMap { $0.node?.shippedUnitFiles ?? [] }
+    units =
+      hosts.reduce(unitFiles.count) { $0 + $1.generated.count } + shippedFiles.count { !$0.isInSubdirectory }
+    dropIns = dropInFiles.count + shippedFiles.count(where: \.isInSubdirectory)
     let others: Set<SourceID> = Set(
       hosts.flatMap { host in
         host.companions.files.map(\.source).filter { host.files.asked?.contains($0) ?? true }
