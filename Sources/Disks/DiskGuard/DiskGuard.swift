@@ -10,8 +10,11 @@ public enum DiskGuard {
     ("imagegen-decide", Resource.imagegenDecide), ("imagegen-disks", Resource.imagegenDisks),
     ("imagegen-fact", Resource.imagegenFact), ("imagegen-fit", Resource.imagegenFit),
     ("imagegen-forget", Resource.imagegenForget), ("imagegen-is", Resource.imagegenIs),
-    ("imagegen-mark", Resource.imagegenMark),
+    ("imagegen-mark", Resource.imagegenMark), ("imagegen-sectors", sectorsProgram),
   ]
+
+  /// The text of `imagegen-sectors`. Debian's installer brings its own copy, because the boot image may be older.
+  public static var sectorsProgram: String { Resource.imagegenSectors }
 
   /// What the programs must know of a node's disks, as lines for `imagegen-fact`.
   public static func facts(of node: Node) -> [String] {
@@ -25,7 +28,16 @@ public enum DiskGuard {
       lines += disk.keptContents.map { "keep \(disk.name.value) \($0)" }
       if let label = disk.unusualLabel { lines.append("label \(disk.name.value) \(label)") }
     }
-    return lines + plan.volumeGroups.map { "group \($0.name.value)" }
+    for group in plan.volumeGroups.map(\.name.value.description) {
+      lines.append("group \(group)")
+      let volumes = plan.physicalVolumes(ofGroup: group)
+      guard volumes.count > 1 else { continue }
+      for volume in volumes {
+        let sources = plan.sectorSources(of: volume).map(\.description)
+        lines.append("physical-volume \(group) " + sources.joined(separator: " "))
+      }
+    }
+    return lines
   }
 
   /// Whether data without any signature saves a further disk that has no `keep`. Earlier versions called that blank.

@@ -1,49 +1,90 @@
 internal import Diagnostics
-internal import FleetModel
+public import FleetModel
 
 extension DiskPlan {
   /// A block device that the plan has or makes.
-  struct Place {
+  public struct Place {
+    /// What a device is made from.
+    enum Parent: Equatable {
+      case disk(Name)
+      case array(String)
+      case group(String)
+      case pool
+      /// LUKS on the device with this path, formatted with these arguments of cryptsetup.
+      case encrypted(source: String, arguments: [String])
+    }
+
     /// The path by which the plan knows it.
-    let source: String
+    public let source: String
     /// Another path of the same device.
     var alias: String?
     /// `nil` for one that the plan leaves empty.
-    let content: Content?
+    public let content: Content?
+    /// Its size on disks that are exactly as large as the profile says.
+    public let bytes: UInt64
+    /// Whether it is larger on larger disks.
+    public let grows: Bool
+    let parent: Parent
     let span: Span?
   }
 
   /// All devices that can hold something; a disk or an array with a partition table is not among them.
-  var places: [Place] {
+  public var places: [Place] {
     var found: [Place] = []
-    func add(_ source: String, _ content: Content?, _ span: Span?, alias: String? = nil) {
-      found.append(Place(source: source, alias: alias, content: content, span: span))
+    func add(
+      _ source: String, _ content: Content?, _ span: Span?, alias: String? = nil, bytes: UInt64,
+      grows: Bool = true, on parent: Place.Parent
+    ) {
+      found.append(
+        Place(
+          source: source, alias: alias, content: content, bytes: bytes, grows: grows, parent: parent,
+          span: span))
       if case .encrypted(let luks)? = content {
-        add("/dev/mapper/\(luks.name.value)", luks.content, luks.name.span)
+        add(
+          "/dev/mapper/\(luks.name.value)", luks.content, luks.name.span,
+          bytes: bytes - min(bytes, Overhead.luks), grows: grows,
+          on: .encrypted(source: source, arguments: luks.arguments.map(\.value)))
       }
     }
     for disk in disks {
       for part in disk.partitions {
         let other: String = disk.keep == nil ? disk.path(ofPartition: part.number) : part.link
-        add(disk.source(of: part), part.content, part.size.span, alias: other)
+        add(
+          disk.source(of: part), part.content, part.size.span, alias: other, bytes: part.bytes,
+          grows: part.size.value == .rest, on: .disk(disk.name.value))
       }
     }
-    for part in arrays.flatMap(\.partitions) { add(part.link, part.content, part.size.span) }
+    for array in arrays {
+      for part in array.partitions {
+        add(
+          part.link, part.content, part.size.span, bytes: part.bytes, grows: part.size.value == .rest,
+          on: .array(array.name))
+      }
+    }
     for disk in disks where disk.partitions.isEmpty {
-      add(disk.device.value.description, disk.content, disk.device.span)
+      add(
+        disk.device.value.description, disk.content, disk.device.span, bytes: disk.size.value.bytes,
+        on: .disk(disk.name.value))
     }
     for array in arrays where array.partitions.isEmpty {
-      add("/dev/md/\(array.name)", array.content, array.redundancy.span)
+      add(
+        "/dev/md/\(array.name)", array.content, array.redundancy.span, bytes: array.bytes,
+        on: .array(array.name))
     }
     for group in volumeGroups {
       for volume in group.volumes {
         let (group, name): (Name, Name) = (group.name.value, volume.name.value)
-        add("/dev/\(group)/\(name)", volume.content, volume.name.span, alias: "/dev/mapper/\(group)-\(name)")
+        add(
+          "/dev/\(group)/\(name)", volume.content, volume.name.span, alias: "/dev/mapper/\(group)-\(name)",
+          bytes: volume.bytes, grows: volume.size.value == .rest, on: .group(group.description))
       }
     }
     for pool in pools {
-      for dataset in pool.datasets where dataset.size != nil {
-        add("/dev/zvol/\(pool.name.value)/\(dataset.name.value)", dataset.content, dataset.name.span)
+      for dataset in pool.datasets {
+        guard let size = dataset.size else { continue }
+        add(
+          "/dev/zvol/\(pool.name.value)/\(dataset.name.value)", dataset.content, dataset.name.span,
+          bytes: size.value.bytes, grows: false, on: .pool)
       }
     }
     return found

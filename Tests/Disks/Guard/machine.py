@@ -32,20 +32,22 @@ def bay(slot):
     return f'device: "/dev/disk/by-path/pci-0000:00:0{slot}.0"'
 
 
-def project(target, further=PARTITIONED + KEEP, version="0.3.0", name="backup", first=None, second=None, others="", more=""):
+def project(target, further=PARTITIONED + KEEP, version="0.3.0", name="backup", first=None, second=None, others="", more="",
+            layout="layout: lvm, volumes: {root: rest}"):
     """Writes a fleet of one node. Its disks are named by their bays."""
     first, second = first or bay(1), second or bay(2)
     path = pathlib.Path(tempfile.mkdtemp(dir=SHARED.name))
     (path / "profiles/rack/nodes").mkdir(parents=True)
     (path / "profiles/rack/fleet.yaml").write_text(f"""fleet: {{schema: 1, name: rack, imagegen: {version}}}
 release: {{version: 0.1.0, sequence: 1, epoch: 2026-01-01}}
+{"secrets: {disk: {kind: password}}" * ("secret:" in layout + further)}
 networks: {{lan: {{cidr: 192.168.100.0/24, gateway: 192.168.100.1, dns: [192.168.100.1]}}}}
 defaults: {{target: {target}, outputs+: [netboot], access: {{authorized-keys: [{KEY}]}}}}
 """)
     (path / "profiles/rack/nodes/n1.yaml").write_text(f"""node: n1
 mac: "52:54:00:00:01:01"
 addresses: {{lan: 192.168.100.11}}
-disk: {{layout: lvm, {first}, size: 8GiB, volumes: {{root: rest}}, disks: {{{name}: {{{second}, size: 8GiB, {further}}}{others}}}}}
+disk: {{{layout}, {first}, size: 8GiB, disks: {{{name}: {{{second}, size: 8GiB, {further}}}{others}}}}}
 {more}
 """)
     return path
@@ -131,6 +133,11 @@ class MachineCase(unittest.TestCase):
         self.type(f"""rm -f dev/{name} && truncate -s {SIZE} dev/{name} && ln -sf ../../{name} dev/disk/by-path/pci-{slot}
             mkdir -p pci/{slot}/{name} && ln -sfn ../pci/{slot}/{name} block/{name}
             echo {SIZE // 512} >block/{name}/size && echo {serial} >block/{name}/serial""")
+        self.set_sectors(name, 512, 512)
+
+    def set_sectors(self, name, logical, physical):
+        self.type(f"""mkdir -p block/{name}/queue && cd $_
+            echo {logical} >logical_block_size && echo {physical} >physical_block_size""")
 
     def partition(self, name, label="disk-backup-files"):
         self.type(f"cp {partitioned(label)} dev/{name}")

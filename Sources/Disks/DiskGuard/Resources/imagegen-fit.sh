@@ -68,6 +68,8 @@ while read -r disk device serial bytes; do
     elif is_known_by_size && ! is_about "$size" "$bytes"; then
       wrong "disk $disk ($name) has $size bytes, and the profile says $bytes; without a serial number, its size must match;" \
         "set its serial, or correct its size"
+    elif grep -q -s -x 1 "$block/$name/ro" && ! imagegen-fact keep | cut -d ' ' -f 1 | grep -q -x -F -e "$disk"; then
+      wrong "disk $disk ($name) is read-only; remove its write protection, or replace it"
     elif grep -q " $name " "$run/matched"; then
       wrong "disk $disk ($name) is also another disk of the profile"
     else
@@ -104,6 +106,7 @@ while read -r disk name own bytes; do
   done < "$run/found"
 done < "$run/plain"
 [ "$unfit" = 0 ] || exit 1
+imagegen-sectors --check || unfit=1
 
 # volume_group DISK SECTOR: that of a physical volume which begins there. The boot image has no lvm. The label is in the
 # second sector, and the header in the ninth says where the text is that begins with the group's name.
