@@ -1,6 +1,7 @@
 public import Archives
 public import Diagnostics
 public import Digests
+internal import DiskGuard
 package import DiskPlanning
 internal import Encodings
 public import FleetModel
@@ -30,6 +31,9 @@ public struct DebianSystem: Sendable {
 
   /// Beyond what a node needs to boot: Debian's usual confinement, and tools for its logs and for repairs at the console.
   private static let tools: [String] = ["apparmor", "iputils-ping", "logrotate", "nano"]
+
+  /// The version of Linux in each release of Debian, by code name.
+  private static let standardKernelVersions: [String: String] = ["bookworm": "6.1", "trixie": "6.12"]
 
   /// The bytes of memory that the boot image and the tools need, without the files that they install.
   static let installerMemory: Int = 512 << 20
@@ -69,6 +73,17 @@ public struct DebianSystem: Sendable {
     return apt.kernels.package(for: node.target.architecture.value, isVirtual: isVirtual)
   }
 
+  /// The version of its kernel, as far as the profile tells it before the root file system is built.
+  public var expectedKernelVersion: String? {
+    let (package, prefix) = (kernelPackage(isVirtual: false), "linux-image-")
+    guard package.hasPrefix(prefix) else { return nil }
+    let version = package.dropFirst(prefix.count)
+    return version.first?.isNumber == true ? String(version) : Self.standardKernelVersions[apt.suite]
+  }
+
+  /// Whether its layout has mdraid arrays.
+  public var hasArrays: Bool { !plan.arrays.isEmpty }
+
   /// Beyond those of every node.
   var packages: [String] {
     Self.tools + node.packages.map(\.value) + node.netboot.firmwarePackages + layout.packages
@@ -93,7 +108,8 @@ public struct DebianSystem: Sendable {
     let texts = [
       ("settings", settings.map { "\($0)=\(shellWord($1))\n" }.joined()),
       ("prepare", Resource.prepare), ("disks", Resource.disks),
-      ("install", Resource.install),
+      ("install", Resource.install), ("sectors", DiskGuard.sectorsProgram), ("checks", Resource.checks),
+      ("preflight", PreflightScript(for: plan).text),
       ("inspection", InspectionScript.text(for: plan)), ("layout", layout.text),
     ]
     return texts.map(Self.member)

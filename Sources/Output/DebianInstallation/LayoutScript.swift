@@ -128,13 +128,9 @@ struct LayoutScript: Sendable {
 
   private mutating func create(_ array: DiskPlan.RAIDArray, on devices: [String]) {
     let device = "/dev/md/\(array.name)"
-    let shape = [
-      "--level=\(array.level)", "--raid-devices=\(devices.count)",
-      "--metadata=\(array.metadata ?? "default")",
-    ]
     lines.append(
       line(
-        ["array", device] + shape + array.arguments.map(\.value) + devices,
+        ["array", device] + array.creationArguments(memberCount: devices.count) + devices,
         signature: DiskSignature.arguments(for: array, in: plan, on: owner, order: Self.order)))
     partition(device, array.partitions, at: \.link)
     fill(device, with: array.content)
@@ -163,10 +159,8 @@ struct LayoutScript: Sendable {
   private mutating func format(_ device: String, _ system: DiskPlan.FileSystem, signature: [String]) {
     let format = system.format.value
     if format == "f2fs" { packages.append("f2fs-tools") }
-    var words = ["mkfs.\(format)"] + (Self.formats[format] ?? []) + system.arguments.map(\.value)
-    if let level = system.btrfs?.redundancy?.value { words += ["-d", level.rawValue] }
-    words += (system.btrfs?.devices ?? []).map { plan.source(of: $0.value) } + [device]
-    formatting.append(line(words, signature: signature))
+    let devices = (system.btrfs?.devices ?? []).map { plan.source(of: $0.value) } + [device]
+    formatting.append(line(system.creationCommand + devices, signature: signature))
     formatting += (system.btrfs?.subvolumes ?? []).map(\.name.value).sorted().map {
       line(["subvolume", device, $0])
     }
@@ -214,7 +208,22 @@ extension DiskContent.LUKS {
   }
 }
 
+extension DiskPlan.RAIDArray {
+  /// Returns the arguments of `mdadm --create`, without the devices.
+  func creationArguments(memberCount: Int) -> [String] {
+    ["--level=\(level)", "--raid-devices=\(memberCount)", "--metadata=\(metadata ?? "default")"]
+      + arguments.map(\.value)
+  }
+}
+
 extension DiskPlan.FileSystem {
+  /// The mkfs command, without the devices.
+  var creationCommand: [String] {
+    let redundancy = (btrfs?.redundancy?.value).map { ["-d", $0.rawValue] } ?? []
+    return ["mkfs.\(format.value)"] + (LayoutScript.formats[format.value] ?? []) + arguments.map(\.value)
+      + redundancy
+  }
+
   /// Each with its path in the file system, and in the running system.
   var swapFiles: [(path: String, place: String, bytes: UInt64)] {
     guard let btrfs else { return [] }

@@ -71,9 +71,20 @@ public enum SystemRules {
     instead: "mirrors: {security: \"http://mirror.my.example/debian-security\"}  # in the profile",
     ignoreWhen: "You upgrade the node before you use it.")
 
+  public static let unreadableArrays: Rule = .init(
+    "NB070", "installer-kernel-too-new",
+    finds:
+      "A Debian node with mdraid whose boot image has Linux 6.19 or later, while its own kernel is older.",
+    why: """
+      The older kernel cannot open the arrays that the newer one creates. `publish` only warns, but arming is \
+      refused, and the installer stops before its first write.
+      """,
+    example: "imagegen publish node01 --to pxe --kernel debian:linux-image-amd64/trixie-backports",
+    instead: "imagegen publish node01 --to pxe --kernel debian:linux-image-amd64/trixie")
+
   /// All of them, in order of code.
   public static let all: [Rule] = [
     notInstallable, noFirstRelease, noDiskImage, notPortable, cutOff, frozenMirror, incompleteRoot,
-    exampleKeyOnly,
+    exampleKeyOnly, unreadableArrays,
   ]
 }

@@ -13,6 +13,8 @@ struct DebianPayloads {
   /// By `FLEET/NODE`.
   private(set) var systems: [String: [StoredFile]] = [:]
   private(set) var report = Report()
+  /// The root file system of each of these systems, by `FLEET/NODE`. A trial has none.
+  private(set) var rootsByNode: [String: DebianRoot] = [:]
   private var roots: [RootRecipe: (root: DebianRoot, file: StoredFile)] = [:]
   private let request: PublishRequest
 
@@ -47,6 +49,7 @@ struct DebianPayloads {
       let (debian, root) = try root(
         RootRecipe(system, release: release, kernel: kernel, isVirtual: node.isVirtual, request.rootOptions),
         &images)
+      rootsByNode[node.identity] = debian
       report.merge(debian.warnings(for: node))
       let bundle: StoredFile? = bundles[node.identity].map { images.put("bundle.tar", $0) }
       var payload = DebianSystem.Payload(root: (root.digest, root.size))

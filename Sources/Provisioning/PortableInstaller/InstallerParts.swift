@@ -61,12 +61,11 @@ public struct InstallerParts: Sendable {
     try Self.checkHost()
     let debian = try DebianRoot(
       portable.recipe(drivers: drivers, options.root), tell: options.tell, progress: options.progress)
-    let rootPath: String = debian.path
     let modules: [String] = drivers ?? InstallerOverlay.mediumModules
     let image: BaseImage = try Self.image(
-      of: portable, root: rootPath, modules: modules, in: directory, options)
+      of: portable, root: debian, modules: modules, in: directory, options)
     do {
-      root = try CheckedFile("root.squashfs", at: rootPath)
+      root = try CheckedFile("root.squashfs", at: debian.path)
       bundle = try release.map { try CheckedFile("bundle.tar", $0.bundle, in: directory) }
       var payload = DebianSystem.Payload(root: (root.digest, root.size))
       (payload.bundle, payload.keys) = (bundle.map { ($0.digest, $0.size) }, release?.keys ?? [])
@@ -100,23 +99,16 @@ public struct InstallerParts: Sendable {
   }
 
   private static func image(
-    of node: PortableNode, root: String, modules: [String], in directory: String, _ options: Options
+    of node: PortableNode, root: DebianRoot, modules: [String], in directory: String, _ options: Options
   ) throws(CommandFailure) -> BaseImage {
     let place: String = directory + "/kernel"
     defer { try? HostFile.removeTree(place) }
-    let (failure, help) = ("cannot take the kernel out of \(root)", "run `apt-get install squashfs-tools`")
-    try DownloadCache.run(
-      [
-        "unsquashfs", "-quiet", "-no-progress", "-no-xattrs", "-dest", place, root, "boot/vmlinuz-*",
-        "usr/lib/modules",
-      ],
-      failure: failure, help: HostProgram.find("unsquashfs") == nil ? help : "free some space in \(directory)"
-    )
-    guard let version = try? HostFile.list(place + "/usr/lib/modules").last?.name else {
+    guard let version = try root.kernelRelease() else {
       throw CommandFailure(
-        status: .findings, message: "\(failure): it has none",
+        status: .findings, message: "cannot take the kernel out of \(root.path): it has none",
         help: "name a kernel in netboot: {image: {package: …}}")
     }
+    try root.extractKernel(to: place)
     return try BaseImage(
       for: node.placed, kernel: "\(place)/boot/vmlinuz-\(version)",
       modules: "\(place)/usr/lib/modules/\(version)",

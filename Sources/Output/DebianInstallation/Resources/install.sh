@@ -30,6 +30,8 @@ step_check() {
       exit 1
     done < <(lvm pvs --readonly --noheadings --options pv_name,vg_name)
   done < /run/imagegen/disks
+  source /install/checks
+  source /install/preflight
 }
 
 # Before the first write, and with the passphrases.

@@ -17,6 +17,8 @@ claim --check
 if [ -d /sys/firmware/efi ]; then booted=uefi; else booted=bios; fi
 [ "$firmware" = both ] || [ "$firmware" = $booted ] || fail "this machine booted with $booted, and the layout is for $firmware"
 imagegen-fact mac | grep -q -x -F -f /run/imagegen/mac || fail "the profile lacks the MAC address $(cat /run/imagegen/mac)"
+# The boot image may be older than this check.
+reason=$(sh ./sectors --check) || fail "$reason"
 
 imagegen-stage downloading
 imagegen-fetch "$root_digest" root.squashfs
