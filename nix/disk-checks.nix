@@ -4,6 +4,7 @@
 {
   imports = [
     ./disk-boot.nix
+    ./disk-formats.nix
     ./disk-guard.nix
     ./disk-keys.nix
     ./disk-memory.nix

@@ -44,6 +44,7 @@ let
   facts =
     diskFacts
     + lib.concatStrings (map (group: "group ${group.name}\n") groups)
+    + lib.concatStrings (map (fact: fact + "\n") installation.facts or [ ])
     + lib.optionalString (config.imagegen.refusesUnrecognisedDisks or false) "unrecognised refuse\n";
   # As functions: some of disko's scripts are copied to a machine without what they refer to.
   rule = lib.concatStrings (
@@ -55,6 +56,7 @@ let
         "fit"
         "forget"
         "mark"
+        "sectors"
       ]
   );
 
@@ -179,6 +181,8 @@ let
       done
     }
     reasons=$(examine) || stop "$(printf '%s\n' "$reasons"; printf '%s\n' "$reasons" | explain_wipe)"
+    is_older() { [ "$(printf '%s\n' "$1" "$2" | sort -V | head -n 1)" != "$2" ]; }
+    ${lib.concatStrings installation.machineChecks or [ ]}
     if [ -n "$claims" ] && [ ! -e "$run/claimed" ]; then imagegen-claim > /dev/null || stop ""; fi
     is_claimed() { [ -n "$claims" ] && imagegen-mark "$1" | grep -q -x 'IMAGEGEN-STATE claimed'; }
     # The first call gives the installation a number of its own.
@@ -231,7 +235,11 @@ let
   guarded = lib.mapAttrs (
     name: script:
     let
-      before = lib.optionalString (!builtins.elem name mounting) guard + takeHostId;
+      # The scripts without dependencies run the installer's own mkfs.
+      programs = "uses_installer_programs=${
+        lib.optionalString (builtins.match ".*NoDeps" name != null) "yes"
+      }\n";
+      before = lib.optionalString (!builtins.elem name mounting) (programs + guard) + takeHostId;
     in
     lib.mkForce (
       if isFile name then
@@ -291,6 +299,16 @@ in
         type = lib.types.listOf lib.types.str;
         default = [ ];
         description = "Why the installed system would not start. Nothing is wiped unless this is empty.";
+      };
+      facts = lib.mkOption {
+        type = lib.types.listOf lib.types.str;
+        default = [ ];
+        description = "Further lines about the layout for the guard's programs.";
+      };
+      machineChecks = lib.mkOption {
+        type = lib.types.listOf lib.types.str;
+        default = [ ];
+        description = "Shell commands that run on the machine before anything is wiped, and call `stop` to refuse.";
       };
       keyFiles = lib.mkOption {
         type = lib.types.listOf lib.types.str;
