@@ -62,7 +62,8 @@ public struct BaseImage: Sendable {
     }
     contents = ImageContents(
       name: "kernel \(source.version)", drivers: gathered.drivers,
-      firmware: gathered.parts.firmware.map { String($0.path.prefix { $0 != "/" }) })
+      firmware: gathered.parts.firmware.map { String($0.path.prefix { $0 != "/" }) },
+      missingFirmware: gathered.missingFirmware)
     (missing, sources) = (gathered.missing, gathered.files)
   }
 }

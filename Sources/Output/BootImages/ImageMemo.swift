@@ -22,6 +22,8 @@ struct ImageMemo {
     let base: StoredFile
     /// The directories in its /lib/firmware.
     var firmware: [String] = []
+    /// See `ImageContents.missingFirmware`.
+    let missingFirmware: [String: String]
   }
 
   private struct Stamp: Equatable {
@@ -81,10 +83,12 @@ struct ImageMemo {
       let files = entry["files"]?.elements, !files.isEmpty,
       files.allSatisfy({ json in Stamp(json: json).map { Stamp($0.path) == $0 } ?? false })
     else { return nil }
+    var missingFirmware: [String: String] = [:]
+    for member in entry["missing-firmware"]?.members ?? [] { missingFirmware[member.key] = member.value.text }
     return Image(
       key: key, version: version, missing: entry["missing"]?.elements?.compactMap(\.text) ?? [],
       drivers: entry["drivers"]?.elements?.compactMap(\.text) ?? [],
-      kernel: kernel, base: base)
+      kernel: kernel, base: base, missingFirmware: missingFirmware)
   }
 
   /// Keeps an image whose kernel and base are in the store by now; a failure to do so is none of publishing.
@@ -99,6 +103,7 @@ struct ImageMemo {
       "key": .strings(image.key), "kernel-version": .string(image.version),
       "missing": .strings(image.missing), "drivers": .strings(image.drivers), "kernel": image.kernel.json,
       "base": image.base.json,
+      "missing-firmware": .object(image.missingFirmware.sorted(by: <).map { .init($0, .string($1)) }),
       "files": .array((made + stored).map(\.json)),
     ])
     let others = known.filter { $0["key"] != entry["key"] }.prefix(Self.limit - 1)

@@ -27,6 +27,8 @@ enum ImageParts {
     let drivers: [String]
     /// The files of this host that all of it rests on.
     let files: [String]
+    /// For each wanted module that has none of its firmware, one of the files that it lists.
+    let missingFirmware: [String: String]
   }
 
   /// What decides over an image, as far as it is asked for or looked up: the files it leads to are compared by whoever
@@ -77,7 +79,8 @@ enum ImageParts {
           files["bin/imagegen-install"] = try HostFile.read(own, limit: fileLimit)
         }
       }
-      let (modules, missing, drivers, sources) = try modules(source, set: set, wanted: wanted)
+      let known = try kernelModules(of: source)
+      let (modules, missing, drivers, sources) = try modules(source, known: known, set: set, wanted: wanted)
       places += moduleLists.map { source.modules + "/" + $0 }.filter {
         ((try? HostFile.status($0)) ?? nil) != nil
       }
@@ -89,7 +92,14 @@ enum ImageParts {
       for (name, path) in try FirmwareFiles.find(for: sources, in: firmware) {
         parts.firmware.append((name, try unpacked(path, HostFile.read(path, limit: fileLimit)).bytes))
       }
-      return Gathered(parts: parts, missing: missing, drivers: drivers, files: places)
+      var missingFirmware: [String: String] = [:]
+      for module in wanted {
+        missingFirmware[module] = try FirmwareFiles.firstMissing(
+          for: known.order(for: [module]).paths.map { source.modules + "/" + $0 },
+          among: Set(parts.firmware.map(\.path)))
+      }
+      return Gathered(
+        parts: parts, missing: missing, drivers: drivers, files: places, missingFirmware: missingFirmware)
     } catch {
       throw CommandFailure(
         status: .environment, message: "cannot build the boot image: \(error.message)",
@@ -97,16 +107,18 @@ enum ImageParts {
     }
   }
 
-  private static func modules(
-    _ source: KernelSource, set: DriverSet, wanted: [String]
-  ) throws(HostError) -> (
-    files: [(path: String, bytes: [UInt8])], missing: [String], drivers: [String], sources: [String]
-  ) {
+  private static func kernelModules(of source: KernelSource) throws(HostError) -> KernelModules {
     let list = { (name: String) throws(HostError) in
       String(decoding: try HostFile.read(source.modules + "/" + name, limit: fileLimit), as: UTF8.self)
     }
-    let known = KernelModules(
-      dependencies: try list("modules.dep"), builtIn: (try? list("modules.builtin")) ?? "")
+    return KernelModules(dependencies: try list("modules.dep"), builtIn: (try? list("modules.builtin")) ?? "")
+  }
+
+  private static func modules(
+    _ source: KernelSource, known: KernelModules, set: DriverSet, wanted: [String]
+  ) throws(HostError) -> (
+    files: [(path: String, bytes: [UInt8])], missing: [String], drivers: [String], sources: [String]
+  ) {
     var files: [(path: String, bytes: [UInt8])] = []
     var sources: [String] = []
     let paths = known.order(for: Drivers.names(in: set, of: known) + wanted).paths

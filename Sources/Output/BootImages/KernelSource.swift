@@ -11,6 +11,9 @@ struct KernelSource {
   /// What `uname -r` says on it.
   var version: String { modules.split(separator: "/").last.map(String.init) ?? "" }
 
+  /// A newer `linux-image-VERSION` is empty, and depends on packages with these prefixes for its files.
+  private static let partPrefixes: [String] = ["linux-base-", "linux-binary-", "linux-modules-"]
+
   /// `debian` or `debian:PACKAGE`, or a file. The default is a full kernel: the newest of `/boot`, or else Debian's.
   ///
   /// - Parameter takesCloud: Whether a cloud kernel in `/boot` will do, which saves the download.
@@ -75,21 +78,42 @@ struct KernelSource {
     let (failure, help) = (
       "cannot get a kernel from package \(package)", "run `apt-get update`, or use --kernel FILE"
     )
-    let listed = try DownloadCache.run(
-      ["apt-cache", "depends", "--important", "--", package], failure: failure, help: help)
-    let real = listed.split(whereSeparator: \.isWhitespace).dropFirst().first { $0.hasPrefix("linux-image-") }
+    func dependencies(of package: String) throws(CommandFailure) -> [String] {
+      try DownloadCache.run(
+        ["apt-cache", "depends", "--important", "--", package], failure: failure, help: help
+      ).split(whereSeparator: \.isWhitespace).dropFirst().map(String.init)
+    }
+    let image = try dependencies(of: package).first { $0.hasPrefix("linux-image-") } ?? package
     func version(in folder: String) throws(CommandFailure) -> String {
       guard let version = try? HostFile.list(folder + "/lib/modules").last?.name else {
         throw CommandFailure(status: .environment, message: "\(failure): it has no modules", help: help)
       }
       return version
     }
-    let folder = try DownloadCache.unpacked(real.map(String.init) ?? package, failure: failure, help: help) {
+    let folder = try DownloadCache.unpacked(image, failure: failure, help: help) {
       stage throws(CommandFailure) in
+      for part in try dependencies(of: image) where partPrefixes.contains(where: part.hasPrefix) {
+        try unpack(package: part, into: stage, failure: failure, help: help)
+      }
       try DownloadCache.run(
         ["depmod", "-b", stage, version(in: stage)], failure: failure, help: ImagePackages.help ?? help)
     }
     let name = try version(in: folder)
-    return KernelSource(kernel: "\(folder)/boot/vmlinuz-\(name)", modules: "\(folder)/lib/modules/\(name)")
+    let (kernelInBoot, modules) = ("\(folder)/boot/vmlinuz-\(name)", "\(folder)/lib/modules/\(name)")
+    do throws(HostError) {
+      // Newer packages keep the kernel beside its modules, and copy it to /boot when they are installed.
+      let isInBoot = try HostFile.status(kernelInBoot) != nil
+      return KernelSource(kernel: isInBoot ? kernelInBoot : modules + "/vmlinuz", modules: modules)
+    } catch {
+      throw .environment(error)
+    }
+  }
+
+  /// Adds the files of a package to a directory.
+  private static func unpack(package: String, into directory: String, failure: String, help: String)
+    throws(CommandFailure)
+  {
+    let script = #"apt-get -qq download -- "$1" && dpkg-deb -x "$1"_*.deb . && rm "$1"_*.deb"#
+    try DownloadCache.run(["sh", "-c", script, "sh", package], in: directory, failure: failure, help: help)
   }
 }

@@ -9,10 +9,13 @@ public struct ImageContents: Hashable, Sendable {
   public var drivers: [String]
   /// The directories in its /lib/firmware.
   public var firmware: [String]
+  /// For each module of the profiles that lists firmware of which the image has none, one of these files.
+  public var missingFirmware: [String: String]
 
   /// Makes contents.
-  public init(name: String, drivers: [String], firmware: [String]) {
+  public init(name: String, drivers: [String], firmware: [String], missingFirmware: [String: String]) {
     self.firmware = firmware
+    self.missingFirmware = missingFirmware
     self.name = name
     self.drivers = drivers
   }
@@ -50,7 +53,7 @@ public enum ImageFitness {
           node: name))
     }
     if !report.hasErrors { checkServer(node, contents, &report) }
-    checkNamed(node, contents, firmware: contents.firmware, &report)
+    checkNamed(node, contents, &report)
     return report
   }
 
@@ -76,27 +79,41 @@ public enum ImageFitness {
   }
 
   /// Drivers that the profile names.
-  private static func checkNamed(
-    _ node: Node, _ contents: ImageContents, firmware: [String], _ report: inout Report
-  ) {
+  private static func checkNamed(_ node: Node, _ contents: ImageContents, _ report: inout Report) {
     for module in node.kernelModules + node.bootModules {
       let name = KernelModules.name(of: module.value)
-      guard let driver = Drivers.known.first(where: { KernelModules.name(of: $0) == name }) else { continue }
-      if !contents.drivers.contains(driver) {
+      if let driver = Drivers.known.first(where: { KernelModules.name(of: $0) == name }),
+        !contents.drivers.contains(driver)
+      {
         report.add(
           Diagnostic(
             NetbootRules.driverMissing, "\(contents.name) does not have the driver \(driver)",
             at: module.span,
             help: "use another kernel, such as netboot: {image: {package: linux-image-amd64}}",
             node: node.name.value.description))
-      } else if let need = Drivers.firmware[driver], !firmware.contains(need.directory) {
-        report.add(
-          Diagnostic(
-            NetbootRules.firmwareMissing, "the boot image has no firmware files for \(driver)",
-            at: module.span,
-            help: "add netboot: {firmware-files: [\(need.package)]}", node: node.name.value.description))
+      } else if let finding = firmwareFinding(for: module, of: node, in: contents) {
+        report.add(finding)
       }
     }
+  }
+
+  /// Returns an error if the module's devices cannot work without their firmware, and a warning if some may.
+  private static func firmwareFinding(for module: Sourced<String>, of node: Node, in contents: ImageContents)
+    -> Diagnostic?
+  {
+    let name = KernelModules.name(of: module.value)
+    let known = Drivers.firmware[name]
+    let lacksDirectory = known.map { !contents.firmware.contains($0.directory) } ?? false
+    let file = contents.missingFirmware[module.value]
+    guard lacksDirectory || file != nil else { return nil }
+    let help =
+      known.map { "add netboot: {firmware-files: [\($0.package)]}\($0.remark)" }
+      ?? "add the package that `apt-file search \(file ?? name)` names to netboot: {firmware-files: […]}"
+    return Diagnostic(
+      NetbootRules.firmwareMissing,
+      "the boot image has no firmware files for \(name)" + (file.map { ", such as \($0)" } ?? ""),
+      at: module.span, help: help, severity: lacksDirectory && known?.isRequired == true ? .error : .warning,
+      node: node.name.value.description)
   }
 
   /// Refuses a machine with less memory than something needs.

@@ -25,10 +25,28 @@ public enum Drivers {
   /// Drivers of disks and network cards that rules know by name.
   public static let known = virtualDisks + virtualCards + serverDisks + serverCards
 
-  /// Drivers whose cards have no link without a file from this directory of /lib/firmware, with Debian's package.
-  static let firmware: [String: (directory: String, package: String)] = [
-    "bnx2": ("bnx2", "firmware-bnx2"), "bnx2x": ("bnx2x", "firmware-bnx2x"),
-    "qede": ("qed", "firmware-qlogic"),
+  /// The firmware of a network driver.
+  struct Firmware {
+    /// Its directory in /lib/firmware.
+    let directory: String
+    /// Debian's package.
+    let package: String
+    /// What the advice says after the package.
+    var remark: String = ""
+    /// Whether the cards have no link without it.
+    var isRequired: Bool = true
+  }
+
+  /// The firmware that common cards of servers need, by driver.
+  static let firmware: [String: Firmware] = [
+    "bnx2": Firmware(directory: "bnx2", package: "firmware-bnx2"),
+    "bnx2x": Firmware(directory: "bnx2x", package: "firmware-bnx2x"),
+    // Without it, the cards run in a safe mode with few features.
+    "ice": Firmware(
+      directory: "intel", package: "firmware-intel-misc",
+      remark: "; in Debian 12, it is firmware-misc-nonfree",
+      isRequired: false),
+    "qede": Firmware(directory: "qed", package: "firmware-qlogic"),
   ]
 
   /// What disk layouts and networks are made with. They are in every image, because the Debian that gets installed may
