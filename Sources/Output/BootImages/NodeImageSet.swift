@@ -191,7 +191,8 @@ public struct NodeImageSet: Sendable {
       return NodeImage(
         kernel: image.kernel, initrds: [("base", image.base)], words: [], takesOverlay: true,
         contents: ImageContents(
-          name: "kernel \(image.version)", drivers: image.drivers, firmware: image.firmware),
+          name: "kernel \(image.version)", drivers: image.drivers, firmware: image.firmware,
+          missingFirmware: image.missingFirmware),
         kernelVersion: image.version)
     case .nixos(let folder):
       let read: (image: NixImage?, reason: String)
@@ -230,7 +231,7 @@ public struct NodeImageSet: Sendable {
     let image = ImageMemo.Image(
       key: key, version: source.version, missing: base.missing, drivers: base.contents.drivers,
       kernel: put("vmlinuz", base.kernel), base: put("base.cpio", base.archive),
-      firmware: base.contents.firmware)
+      firmware: base.contents.firmware, missingFirmware: base.contents.missingFirmware)
     if !hasFirmware { made.append((image, base.sources)) }
     return image
   }

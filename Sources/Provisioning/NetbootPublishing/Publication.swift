@@ -170,6 +170,8 @@ public struct Publication: Sendable {
       selected, kernels: Dictionary(installing.map { ($0.identity, $0.kernelVersion ?? "") }) { $1 }, &images,
       request)
     report.merge(payloads.report)
+    let kernelCheck = InstallerKernelCheck(request: request, plan: plan, roots: payloads.rootsByNode)
+    report.merge(try kernelCheck.report(on: selected.nodes.map(\.node), arming: Set(edition.orders.keys)))
     guard !report.hasErrors else { return nil }
     for machine in installing {
       if let order = machine.order {
