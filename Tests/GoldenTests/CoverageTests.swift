@@ -61,6 +61,7 @@ import YAMLSources
     "NB057": "only an installation is given a mirror: see SourceTests",
     "NB058": "only the build of a root file system asks mirrors: see Tests/VM/machines-virtual",
     "NB060": "publish reads the image, and check does not: see Tests/Output/NixosServers",
+    "NB070": "publish knows the boot image's kernel, and check does not: see Tests/Disks/Guard",
     "CE045": "build reads its previous results, and check does not: see BuiltSecretTests",
     "FL088": "check runs no build step: see Tests/Output/Shipping",
     "FL089": "check runs no build step: see Tests/Output/Shipping",

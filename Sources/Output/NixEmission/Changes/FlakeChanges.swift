@@ -123,8 +123,8 @@ extension NixEmission {
       ChangeMeaning(.content, "nodes with data disks wait differently at the next boot")
     case "disk-retry.nix", "disk-wait.nix":
       ChangeMeaning(.content, "encrypted nodes wait differently at the next boot")
-    case "disk-boot.nix", "disk-checks.nix", "disk-contents.nix", "disk-guard", "disk-guard.nix",
-      "disk-keys.nix", "disk-memory.nix", "disk-plan.nix":
+    case "disk-boot.nix", "disk-checks.nix", "disk-contents.nix", "disk-formats.nix", "disk-guard",
+      "disk-guard.nix", "disk-keys.nix", "disk-memory.nix", "disk-plan.nix":
       ChangeMeaning(.content, "changes the disk check of the next installation")
     case "disk-unlock.nix":
       ChangeMeaning(.content, "nodes with `unlock` open their disks differently at the next boot")

@@ -13,7 +13,9 @@ struct FlakeModules {
   private static let dependencies: [String: [String]] = [
     "boot-entries.nix": ["add-boot-entries.sh"],
     "data-disks.nix": ["await-disk.sh"],
-    "disk-checks.nix": ["disk-boot.nix", "disk-contents.nix", "disk-keys.nix", "disk-memory.nix"],
+    "disk-checks.nix": [
+      "disk-boot.nix", "disk-contents.nix", "disk-formats.nix", "disk-keys.nix", "disk-memory.nix",
+    ],
     "disk-guard.nix": ["disk-plan.nix"] + ModuleTexts.guardPrograms.map(\.name),
     "stale-links.nix": ["prune-links.sh"],
   ]

@@ -22,6 +22,7 @@ public enum ModuleTexts {
     ModuleText(name: "disk-boot.nix", text: Resource.diskBoot),
     ModuleText(name: "disk-checks.nix", text: Resource.diskChecks),
     ModuleText(name: "disk-contents.nix", text: Resource.diskContents),
+    ModuleText(name: "disk-formats.nix", text: Resource.diskFormats),
     ModuleText(name: "disk-guard.nix", text: Resource.diskGuard),
     ModuleText(name: "disk-keys.nix", text: Resource.diskKeys),
     ModuleText(name: "disk-memory.nix", text: Resource.diskMemory),
