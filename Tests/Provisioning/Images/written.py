@@ -148,9 +148,11 @@ class Spread(unittest.TestCase):
         top = self.path / "system"
         files = {"var/lib/imagegen-os/loader": "", "var/lib/imagegen-os/esps": "/esp\n", "boot/vmlinuz-6": "", "boot/initrd.img-6": "",
                  "usr/lib/grub/x86_64-efi-signed/grubx64.efi.signed": "", "usr/lib/shim/shimx64.efi.signed": "",
+                 "usr/lib/shim/mmx64.efi.signed": "",
                  "etc/default/grub.d/own.cfg": 'GRUB_CMDLINE_LINUX_DEFAULT="$GRUB_CMDLINE_LINUX_DEFAULT quiet"\n'
                                                "GRUB_TERMINAL=console\nGRUB_DEFAULT=1\nGRUB_DISTRIBUTOR=\"it's\"\nGRUB_THEME=/a\n"}
         files |= {path: read(self.volumes[""], f"/{path}") for path in ("etc/fstab", "etc/default/grub")}
+        files["var/lib/imagegen-os/order"] = read(self.volumes["/var"], "/lib/imagegen-os/order")
         for path, text in files.items():
             (top / path).parent.mkdir(parents=True, exist_ok=True)
             (top / path).write_text(text)
@@ -215,7 +217,9 @@ class Layouts(ProjectCase):
         rows = table(image)
         self.assertEqual([row[2] for row in rows], ["EF02", "8300", "8200", "8300", "EF00", "8300"])
         self.assertEqual(tool("e2label", volume(image, 2)), "kernels\n")
-        self.assertIn("/EFI/BOOT/BOOTX64.EFI", tool("mdir", "-/", "-b", "-i", f"{image}@@{rows[4][0] * 512}"))
+        esp = tool("mdir", "-/", "-b", "-i", f"{image}@@{rows[4][0] * 512}")
+        self.assertIn("/EFI/BOOT/BOOTX64.EFI", esp)
+        self.assertIn("/EFI/BOOT/mmx64.efi", esp)
         swap = re.search(r"unique GUID: (\S+)", tool("sgdisk", "--info=3", image))[1].lower()
         self.assertIn(f" PARTUUID={swap} /dev/urandom ", read(volume(image, 6), "/etc/crypttab"))
 

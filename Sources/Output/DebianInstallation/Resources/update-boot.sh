@@ -37,7 +37,7 @@ menu_entry() {
 }
 
 update_esp() {
-  local version versions file root options arguments menu
+  local version versions file root options arguments menu identity
   versions=$(find "$top/boot" -maxdepth 1 -name 'vmlinuz-*' ! -name '*.dpkg-*' -printf '%P\n' | cut -d - -f 2- | sort -r -V | sed -n 1,2p)
   read -r root options < <(findmnt --fstab --tab-file "$top/etc/fstab" --noheadings --output SOURCE,OPTIONS /)
   arguments="root=$root ro $(tr , '\n' <<< "$options" | sed -n 's/^subvol=/rootflags=&/p') ${GRUB_CMDLINE_LINUX:-}"
@@ -61,7 +61,13 @@ update_esp() {
   fi
   rm "$menu"
   put "$top/usr/lib/grub/x86_64-efi-signed/grubx64.efi.signed" "$1/EFI/BOOT/grubx64.efi"
+  # After `mokutil --import`, shim does not boot without MokManager.
+  put "$top/usr/lib/shim/mmx64.efi.signed" "$1/EFI/BOOT/mmx64.efi"
   put "$top/usr/lib/shim/shimx64.efi.signed" "$1/EFI/BOOT/BOOTX64.EFI"
+  # The boot server's GRUB recognises the node's disks by this file.
+  read -r _ _ identity < "$state/order"
+  mkdir -p "$1/imagegen/${identity%/*}"
+  [[ -e $1/imagegen/$identity ]] || : > "$1/imagegen/$identity"
 }
 
 esps=()

@@ -16,6 +16,8 @@ cp grub.cfg esp/boot/grub/
   --directory "$grub/i386-pc" --prefix /boot/grub --output tree/boot/grub/eltorito.img \
   biosdisk boot chain configfile echo iso9660 linux loadenv minicmd normal part_gpt regexp search serial terminal test
 cp tools/usr/lib/shim/shimx64.efi.signed esp/EFI/BOOT/BOOTX64.EFI
+# After `mokutil --import`, shim does not boot without MokManager.
+cp tools/usr/lib/shim/mmx64.efi.signed esp/EFI/BOOT/mmx64.efi
 cp "$grub/x86_64-efi-signed/gcdx64.efi.signed" esp/EFI/BOOT/grubx64.efi
 mformat -i esp.img -C -T 16384 -h 64 -s 32 ::
 mcopy -i esp.img -s esp/EFI esp/boot ::
