@@ -4,8 +4,9 @@ internal import Diagnostics
 struct GRUBCheck {
   /// Commands of the signed GRUB that scripts have a use for: it loads no modules besides those it has in itself.
   private static let commands: Set = [
-    "boot", "chainloader", "configfile", "echo", "exit", "initrd", "linux", "reboot", "search", "set",
-    "sleep", "smbios", "test", "true",
+    "[", "boot", "chainloader", "configfile", "echo", "exit", "initrd", "linux", "load_env", "probe",
+    "reboot",
+    "regexp", "search", "set", "sleep", "smbios", "test", "true",
   ]
 
   private(set) var report = Report()

@@ -1,5 +1,11 @@
 /// GRUB at work on its scripts: the commands that a boot needs. It fetches all by TFTP, as the signed one can do nothing else.
+///
+/// The machine has one disk, with a boot loader but with nothing that says whose it is. That is the hardest case.
 struct GRUBRun {
+  /// The partition with the disk's boot loader.
+  private static let partition: String = "hd0,gpt1"
+  private static let loader: String = "/EFI/BOOT/BOOTX64.EFI"
+
   let server: BootServer
   /// Whether a fetch fails: its number and path.
   let fails: (Int, String) -> Bool
@@ -38,8 +44,8 @@ struct GRUBRun {
         let (isDone, end) = step(condition)
         if let end = end ?? (isDone ? run(then) : nil) { return end }
       case .loop(let name, let values, let body):
-        for value in values {
-          variables[name] = text(value)
+        for value in values.map(text).flatMap({ $0.split(separator: " ") }) {
+          variables[name] = value == "(hd*,*)" ? "(\(Self.partition))" : String(value)
           if let end = run(body) { return end }
         }
       }
@@ -65,8 +71,20 @@ struct GRUBRun {
         guard let path = fetch(name) else { return (false, nil) }
         archives.append(path)
       }
-    // An installed machine's disk has a loader.
-    case "chainloader": chained = true
+    case "set":
+      guard let assignment = arguments.first, let end = assignment.firstIndex(of: "=") else { break }
+      variables[String(assignment[..<end])] = String(assignment[end...].dropFirst())
+    case "[": return (evaluate(Array(arguments.dropLast())), nil)
+    case "test": return (evaluate(arguments), nil)
+    // The disk has no mark and no known UUID. The scripts use `regexp` only to look for those.
+    case "load_env", "probe", "regexp": return (false, nil)
+    case "search":
+      guard arguments == [Self.loader] else { return (false, nil) }
+      let name = words.first { $0.hasPrefix("--set=") }?.dropFirst("--set=".count) ?? "root"
+      variables[String(name)] = Self.partition
+    case "chainloader":
+      chained = variables["root"] == Self.partition && arguments == [Self.loader]
+      return (chained, nil)
     case "boot":
       if chained { return (true, .disk) }
       guard let kernel else { return (false, nil) }
@@ -77,6 +95,17 @@ struct GRUBRun {
     default: break
     }
     return (true, nil)
+  }
+
+  /// Returns the result of `test`. Any other expression than these asks for a file that the disk does not have.
+  private func evaluate(_ expression: [String]) -> Bool {
+    switch (expression.count, expression.first) {
+    case (2, "-z"): expression[1].isEmpty
+    case (2, "-n"): !expression[1].isEmpty
+    case (2, "-f"): expression[1] == "(\(Self.partition))\(Self.loader)"
+    case (3, _): expression[1] == "=" && expression[0] == expression[2]
+    default: false
+    }
   }
 
   private mutating func fetch(_ name: String) -> String? {

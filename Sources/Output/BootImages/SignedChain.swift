@@ -1,26 +1,43 @@
-internal import Diagnostics
+package import Diagnostics
 internal import FleetModel
 internal import Host
 internal import NetbootEmission
 
 /// Debian's signed boot programs, which firmware starts that trusts Microsoft's keys.
 package enum SignedChain {
-  private static let files = [
-    (GRUBTree.shim, "/usr/lib/shim/shimx64.efi.signed"),
-    (GRUBTree.program, "/usr/lib/grub/x86_64-efi-signed/grubnetx64.efi.signed"),
+  /// The programs by their names in the TFTP directory. Ubuntu's signed MokManager has no suffix.
+  private static let paths: KeyValuePairs<String, [String]> = [
+    GRUBTree.shim: ["/usr/lib/shim/shimx64.efi.signed"],
+    GRUBTree.program: ["/usr/lib/grub/x86_64-efi-signed/grubnetx64.efi.signed"],
+    GRUBTree.mokManager: ["/usr/lib/shim/mmx64.efi.signed", "/usr/lib/shim/mmx64.efi"],
   ]
 
-  /// Shim and GRUB by the names that they are asked for.
-  static func loaders() throws(CommandFailure) -> [(name: String, bytes: [UInt8])] {
-    do throws(HostError) {
-      var loaders: [(name: String, bytes: [UInt8])] = []
-      for (name, path) in files { loaders.append((name, try HostFile.read(path, limit: 16 << 20))) }
-      return loaders
-    } catch {
+  /// Returns the programs that this host has, by their names in the TFTP directory.
+  package static func installedLoaders() throws(CommandFailure) -> [String: [UInt8]] {
+    var loaders: [String: [UInt8]] = [:]
+    for (name, candidates) in paths {
+      for path in candidates where loaders[name] == nil {
+        do throws(HostError) {
+          let bytes = try HostFile.read(path, limit: 16 << 20)
+          if path.hasSuffix(".signed") || isSigned(bytes) { loaders[name] = bytes }
+        } catch {
+          guard error.isAbsence else { throw .environment(error) }
+        }
+      }
+    }
+    return loaders
+  }
+
+  /// Returns the installed programs, among which must be shim and GRUB.
+  static func loaders() throws(CommandFailure) -> [String: [UInt8]] {
+    let loaders = try installedLoaders()
+    let missing = paths.filter { $0.key != GRUBTree.mokManager && loaders[$0.key] == nil }.flatMap(\.value)
+    guard missing.isEmpty else {
       throw CommandFailure(
-        status: .environment, message: "signed boot programs are missing: \(error.message)",
+        status: .environment, message: "signed boot programs are missing: \(missing.abridged())",
         help: "run `apt-get install shim-signed grub-efi-amd64-signed`")
     }
+    return loaders
   }
 
   /// What keeps a node from booting so.
@@ -51,15 +68,6 @@ package enum SignedChain {
     return report
   }
 
-  /// Whether a program of UEFI's has a signature in its table of certificates (PE format, "Optional Header Data
-  /// Directories"); by whom is the firmware's to say.
-  package static func isSigned(_ program: [UInt8]) -> Bool {
-    func number(_ offset: Int) -> Int {
-      guard offset >= 0, offset + 4 <= program.count else { return 0 }
-      return (0..<4).reduce(0) { $0 | Int(program[offset + $1]) << (8 * $1) }
-    }
-    let header = number(0x3c)
-    // "PE\0\0", and the size of the fifth entry of a header of 64 bits.
-    return number(header) == 0x4550 && number(header + 24 + 112 + 36) > 0
-  }
+  /// Returns whether a UEFI program has a signature. Only the firmware can say whether it trusts that.
+  package static func isSigned(_ program: [UInt8]) -> Bool { PortableExecutable(program).isSigned }
 }

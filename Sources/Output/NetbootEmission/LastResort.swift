@@ -15,21 +15,14 @@ enum LastResort {
 
     """
 
-  /// GRUB can only tell the firmware that all is well, which then shows its menu: so it starts the disk's loader itself.
-  static let grubToDisk: String = """
-    if search --no-floppy --file --set=root /EFI/BOOT/BOOTX64.EFI; then
-      if chainloader /EFI/BOOT/BOOTX64.EFI; then
-        boot
-      fi
-    fi
-
-    """
-
   /// Never poweroff: a machine that is off comes back only by hand.
   static let restarting: String = "sleep 60\nreboot\n"
 
   /// With BIOS, the memory of what iPXE has loaded would stay hidden from the disk's system.
   var ipxe: String { self == .disk ? "imgfree\n" + Self.ipxeToDisk : Self.restarting }
 
-  var grub: String { (self == .disk ? Self.grubToDisk : "") + Self.restarting }
+  /// Returns the end of a GRUB script, for a machine or for all unknown ones.
+  func grubScript(for machine: BootMachine?) -> String {
+    (self == .disk ? GRUBDiskChoice(machine: machine).script : "") + Self.restarting
+  }
 }

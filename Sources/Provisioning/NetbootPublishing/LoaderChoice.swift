@@ -76,6 +76,7 @@ struct LoaderChoice {
         edition.machines[index].bootsByGRUB = true
       }
     }
+    if !view.servesMokManager { edition.loaders[GRUBTree.mokManager] = nil }
     if !view.keepsLoaders { adaptToOldServer(&edition) }
   }
 

@@ -1,4 +1,4 @@
-"""A machine keeps GRUB or its unified image through the publications of a job that has neither the options nor the key."""
+"""A machine keeps GRUB or its unified image through a job's publications, and an operator learns when to renew them."""
 
 import json
 import pathlib
@@ -12,6 +12,9 @@ from sshd import ServerCase
 SIGNING = "--uki --sign-key db.key --sign-cert db.crt"
 # Any signed program passes for a signed kernel here, as nothing boots it.
 SIGNED_PROGRAM = pathlib.Path("/usr/lib/shim/fbx64.efi.signed")
+SHIM, MOK_MANAGER = "shim/shimx64.efi.signed", "shim/mmx64.efi.signed"
+NETWORK_GRUB = "grub/x86_64-efi-signed/grubnetx64.efi.signed"
+LOADERS = {"shimx64.efi": SHIM, "grubx64.efi": NETWORK_GRUB, "mmx64.efi": MOK_MANAGER}
 
 
 class LoaderCase(ServerCase):
@@ -24,6 +27,112 @@ class LoaderCase(ServerCase):
     def run_job(self, options="", status=0):
         self.office.check_out(self.fleet)
         return self.imagegen(f"publish rack {options}", status, to=self.ci)
+
+    def script(self, number=1):
+        return (self.office.root / f"current/tftp/grub/mac/{mac(number)}.cfg").read_text()
+
+
+class PackagesCase(LoaderCase):
+    """imagegen sees the shim and GRUB of `self.packages` in place of those in /usr/lib."""
+
+    def setUp(self):
+        super().setUp()
+        self.packages = self.office.path / "packages"
+        for path in LOADERS.values():
+            (self.packages / path).parent.mkdir(parents=True, exist_ok=True)
+        self.install("/usr/lib")
+        (self.office.path / "bin/imagegen").unlink()
+        self.office.script("bin/imagegen", f"""exec unshare --map-root-user --mount sh -ec '
+            for name in shim grub; do mount --bind {self.packages}/$name /usr/lib/$name; done
+            exec "$@"' - {self.office.program} "$@" """)
+
+    def install(self, directory):
+        for path in LOADERS.values():
+            shutil.copy(pathlib.Path(directory, path), self.packages / path)
+
+    def assert_serves_the_packages(self):
+        for name, path in LOADERS.items():
+            self.assertTrue((self.office.root / "current/tftp" / name).read_bytes() == (self.packages / path).read_bytes(), name)
+
+    def follow(self, said):
+        """Runs the last `publish` command that a warning offers."""
+        command = re.findall("help: .*`(imagegen publish [^`]*)`", said)[-1]
+        return self.office.run(f"{command} --ipxe {self.office.parts}/loaders")
+
+
+class Renewal(PackagesCase):
+    def set_generations(self, grub, lowest_accepted):
+        """Changes the SBAT generation of Debian's GRUB, and the lowest one that its shim accepts."""
+        for path, pattern, number in (NETWORK_GRUB, rb"(?<=\ngrub,)\d(?=,)", grub), (SHIM, rb"(?<=\ngrub,)\d(?=\n)", lowest_accepted):
+            program, count = re.subn(pattern, b"%d" % number, (self.packages / path).read_bytes(), count=1)
+            self.assertEqual(count, 1)
+            (self.packages / path).write_bytes(program)
+
+    def test_an_upgraded_package_is_reported_until_all_loaders_are_renewed(self):
+        self.publish(self.fleet)
+        self.assertNotIn("NB07", self.imagegen("publish n1 --grub") + self.imagegen("publish rack"))
+        for name, path in LOADERS.items():
+            with (self.packages / path).open("ab") as program:
+                program.write(b"upgraded")
+            said = self.imagegen("publish n2", to=self.operator)
+            self.assertRegex(said, f"NB075.*version of {name}\n")
+            self.assertNotIn("upgrade the nodes", said)
+            self.assertNotIn("NB07", self.follow(said))
+            self.assert_serves_the_packages()
+        self.assertNotIn("NB07", self.imagegen("publish rack"))
+        self.assertFalse((self.office.root / f"current/tftp/grub/mac/{mac(2)}.cfg").exists())
+
+    def test_arming_and_a_job_warn_too_unless_no_machine_boots_grub(self):
+        self.publish(self.fleet, "--all --grub")
+        (self.packages / SHIM).write_text("not a program")
+        self.assertRegex(self.run_job("--grub"), "NB075.*\n.*operator's key")
+        self.assertIn("NB075", self.imagegen("boot arm n1 --yes"))
+        self.assertNotIn("NB07", self.imagegen("publish rack --loader ipxe") + self.imagegen("publish rack"))
+
+    def test_absent_packages_are_fine_and_unreadable_ones_are_not(self):
+        self.publish(self.fleet, "--all --grub")
+        (self.packages / MOK_MANAGER).unlink()
+        self.assertRegex(self.imagegen("publish rack --grub"), "NB075.*mmx64.efi.*does not have it")
+        for path in SHIM, NETWORK_GRUB:
+            (self.packages / path).unlink()
+        self.assertNotIn("NB07", self.run_job() + self.imagegen("publish rack"))
+        self.assertIn("apt-get install shim-signed", self.refused("publish rack --grub"))
+        (self.packages / SHIM).mkdir()
+        self.assertRegex(self.imagegen("publish rack"), f"NB075.*cannot compare.*{SHIM}")
+        self.assertNotIn("missing", self.refused("publish rack --grub"))
+
+    def test_a_stricter_shim_asks_for_upgraded_nodes_and_makes_a_rollback_warn(self):
+        self.set_generations(grub=4, lowest_accepted=4)
+        self.publish(self.fleet, "--all --grub")
+        self.set_generations(grub=5, lowest_accepted=4)
+        self.assertNotIn("NB07", self.imagegen("publish rack --grub"))
+        self.assertNotIn("revoke", self.imagegen("boot rollback 1") + self.imagegen("boot rollback 2"))
+        # This shim accepts the published GRUB, but a disk may still have the one before.
+        self.set_generations(grub=5, lowest_accepted=5)
+        said = self.imagegen("publish rack", to=self.operator)
+        self.assertRegex(said, "NB075.*\n.*upgrade the nodes first with `imagegen upgrade rack`")
+        self.assertRegex(self.follow(said), "NB076.*\n.*upgrade the nodes first")
+        self.assertNotIn("revoke", self.imagegen("boot rollback 2"))
+        said = self.imagegen("boot rollback 1", to=self.operator)
+        self.assertIn("revokes this generation's grubx64.efi", said)
+        self.follow(said)
+        self.assert_serves_the_packages()
+
+    def test_a_revoked_grub_on_this_host_is_not_advised(self):
+        self.set_generations(grub=5, lowest_accepted=5)
+        self.publish(self.fleet, "--all --grub")
+        self.set_generations(grub=4, lowest_accepted=4)
+        self.assertRegex(self.imagegen("publish rack"), "NB077.*grubx64.efi is revoked by the shim that was published")
+        self.set_generations(grub=5, lowest_accepted=6)
+        self.assertRegex(self.imagegen("publish rack --grub"), "NB077.*grubx64.efi is revoked by its shim")
+
+    def test_a_lost_shim_stops_neither_a_renewal_nor_a_rollback(self):
+        self.publish(self.fleet, "--all --grub")
+        next(self.office.root.glob("store/sha256/*/*/shimx64.efi")).unlink()
+        (self.packages / SHIM).write_text("another shim")
+        self.assertIn("cannot compare", self.imagegen("publish rack --grub", to=self.operator))
+        self.assert_serves_the_packages()
+        self.assertIn("cannot tell whether", self.imagegen("boot rollback 2"))
 
 
 class GRUB(LoaderCase):
@@ -45,6 +154,25 @@ class GRUB(LoaderCase):
         self.refused("publish rack --loader ipxe --grub")
         self.imagegen("publish renamed --loader ipxe", to=self.operator)
         self.assertEqual(self.boots_grub(), [False, False])
+
+    def test_a_job_cannot_change_which_disk_an_installed_machine_starts(self):
+        self.publish(self.fleet, "--all --grub")
+        for _ in range(2):
+            self.imagegen("boot arm n1 --yes")
+            nonce = self.served()[mac(1)].nonce
+            self.office.report("n1", "installed", nonce=nonce, number="0123456789abcdef")
+            self.imagegen("boot reports access.log")
+            script = self.script()
+            self.assertEqual(re.findall(r"regexp (\w+) ", script), [nonce[:16]])
+        self.fleet.nodes["n1"].disk = "other"
+        self.run_job()
+        self.fleet.nodes["renamed"] = self.fleet.nodes.pop("n1")
+        self.run_job()
+        for words in "boot disarm n1", "boot installed n1", "boot rollback 1":
+            self.imagegen(words)
+        self.assertEqual(self.script(), script)
+        self.publish(self.fleet)
+        self.assertIn(nonce[:16], self.script())
 
     def test_what_grub_cannot_boot_is_refused(self):
         self.publish(self.fleet, "--all --grub")

@@ -8,6 +8,8 @@ public enum GRUBTree {
   public static let shim = "shimx64.efi"
   /// What the shim asks for, beside itself.
   public static let program = "grubx64.efi"
+  /// The program that shim starts instead of GRUB while a request of `mokutil` is pending.
+  public static let mokManager: String = "mmx64.efi"
   /// The tag of machines that boot so.
   static let tag = "grub"
 
@@ -23,7 +25,7 @@ public enum GRUBTree {
       # GRUB's first script: sends a machine to its own, by the card that it boots from.
       configfile /grub/mac/$net_default_mac.cfg
       echo IMAGEGEN-UNKNOWN mac=$net_default_mac
-      \(resort.grub)
+      \(resort.grubScript(for: nil))
       """
     return ("tftp/grub/grub.cfg", text)
   }
@@ -46,12 +48,12 @@ public enum GRUBTree {
         sleep 3
       done
       echo IMAGEGEN-GIVEUP node=\(machine.node)
-      \(resort.grub)
+      \(resort.grubScript(for: machine))
       """
   }
 
   private static func local(_ machine: BootMachine) -> String {
-    "echo IMAGEGEN-LOCAL node=\(machine.node)\n" + LastResort.grubToDisk
+    "echo IMAGEGEN-LOCAL node=\(machine.node)\n" + GRUBDiskChoice(machine: machine).script
       + "echo IMAGEGEN-FAIL stage=disk node=\(machine.node)\n" + LastResort.restarting
   }
 

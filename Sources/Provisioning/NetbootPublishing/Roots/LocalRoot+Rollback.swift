@@ -1,6 +1,8 @@
+internal import BootImages
 internal import BootRoots
 public import Diagnostics
 internal import FleetModel
+internal import Host
 internal import NetbootEmission
 
 extension LocalRoot {
@@ -38,6 +40,7 @@ extension LocalRoot {
         "this undoes the previous rollback; to roll back further, choose a generation from `boot list`, and run "
           + "`\(imagegen: .bootRollback, "GENERATION", "--to", name)`")
     }
+    if let warning = warningAboutRevokedLoaders(of: plan, in: root) { outcome.warnings.append(warning) }
     let published = try await root.publish(plan, over: served, why: Self.rollbackReason + "\(number)")
     outcome.record(published, over: served)
     outcome.summary = "published generation \(published): same content as \(number), current install states"
@@ -58,6 +61,36 @@ extension LocalRoot {
     }
     guard let last = earlier.last else { throw .nothingBefore }
     return last
+  }
+
+  /// Returns a warning if the shim of any generation revokes a plan's shim or GRUB. Firmware remembers a revocation.
+  private func warningAboutRevokedLoaders(of plan: BootPlan, in root: borrowing PublishedRoot) -> String? {
+    guard let renewal = plan.machines.offerToRenewLoaders(at: name) else { return nil }
+    let help = "\n  help: run `\(renewal)` on a host with Debian's current shim and GRUB"
+    do throws(BootRootError) {
+      var shimFiles: Set<StoredFile> = []
+      for number in try root.root.numbers() {
+        if let file = try root.plan(of: number)?.loaders[GRUBTree.shim] { shimFiles.insert(file) }
+      }
+      let shims = try shimFiles.map(contents).map(SBATRecords.init)
+      var files: [String: [UInt8]] = [:]
+      for name in [GRUBTree.shim, GRUBTree.program] { files[name] = try plan.loaders[name].map(contents) }
+      let revoked = LoaderPair(files).programs(revokedBy: shims)
+      guard !revoked.isEmpty else { return nil }
+      return
+        "a shim that was published here revokes this generation's \(revoked.abridged()); with Secure Boot, "
+        + "a machine that has started that shim no longer boots from the network" + help
+    } catch {
+      // The rollback may be the way out of a damaged generation, so it goes on.
+      return "cannot tell whether this generation's shim and GRUB are revoked: \(error.failure.message)"
+        + help
+    }
+  }
+
+  private func contents(of file: StoredFile) throws(BootRootError) -> [UInt8] {
+    try BootRootError.host { () throws(HostError) in
+      try HostFile.read(path + "/" + file.path, limit: 16 << 20)
+    }
   }
 
   private static func describeChanges(from served: BootPlan, to plan: BootPlan) -> [String] {
