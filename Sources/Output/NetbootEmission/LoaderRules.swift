@@ -28,4 +28,6 @@ public enum LoaderRules {
     example: "imagegen publish node01 --to pxe --grub  # on a host with old packages",
     instead: "sudo apt-get install shim-signed grub-efi-amd64-signed\nimagegen publish node01 --to pxe --grub"
   )
+
+  static let all: [Rule] = [outdated, revokesDisks, revoked]
 }

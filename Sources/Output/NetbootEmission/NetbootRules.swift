@@ -188,5 +188,5 @@ public enum NetbootRules {
       noAddress, commandLineLength, commandLineWord, reservedWord, diskSerial, driverMissing, initMissing,
       architecture, imageNotWhole, signedChain, noBootAddress, firmwareMissing, memory,
       taggedBoot, installRefused, installFailed, imageRemoved, outdatedImage, otherInstaller,
-    ] + SiteRules.all
+    ] + SiteRules.all + LoaderRules.all
 }

@@ -94,6 +94,9 @@ public struct Publication: Sendable {
     for image in outdated where !report.hasErrors {
       outdatedImages.add(await image.finding(readingFrom: canRead ? root : nil, at: request.root))
     }
+    guard !report.hasErrors else { return }
+    report.merge(
+      await LoaderComparison(for: request, publishing: edition, over: view).report(readingFrom: root))
   }
 
   private func findOutdatedImages(in edition: Edition, keptBy loaders: LoaderChoice) -> [OutdatedImage] {

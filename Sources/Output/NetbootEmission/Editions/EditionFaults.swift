@@ -16,7 +16,8 @@ extension Edition {
     if let file = files.first(where: { !$0.name.isPlain() }) {
       return "\(file.name.debugDescription) is not a file name"
     }
-    let known: [String] = DHCPFiles.kinds.map(\.loader) + [GRUBTree.shim, GRUBTree.program]
+    let known: [String] =
+      DHCPFiles.kinds.map(\.loader) + [GRUBTree.shim, GRUBTree.program, GRUBTree.mokManager]
     if let name = loaders.keys.first(where: { !known.contains($0) }) { return "\(name) is not a boot loader" }
     let addresses: [IPAddress?] =
       subnets.flatMap { [$0.block.base, $0.gateway] + $0.dns } + machines.flatMap(\.cards).map(\.address)

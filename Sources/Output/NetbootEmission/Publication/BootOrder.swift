@@ -67,7 +67,9 @@ extension BootMachine {
 
   /// An operator's word in place of the machine's report.
   public mutating func markInstalled() {
-    history.become(.installed, by: order?.nonce ?? history.installation)
+    // The claim of an order clears the former nonce. Without a claim, the disks are as they were.
+    let nonce = history.installationNonce ?? order?.nonce
+    history.become(.installed, by: order?.nonce ?? history.installation, nonce: nonce)
     order = nil
   }
 

@@ -12,6 +12,8 @@ public struct DiskHistory: Hashable, Sendable {
   public internal(set) var content: Content = .unknown
   /// The number of that installation, or the first 16 digits of its nonce.
   public internal(set) var installation: String?
+  /// The first 16 digits of that installation's nonce, by which GRUB recognises its disks.
+  var installationNonce: String?
   /// Whether `boot disarm` has sent it to the boot image although it is installed.
   var bootsImage: Bool = false
   /// Orders that the disk may have been wiped for before, the newest last: the first 16 digits of a nonce or of an
@@ -51,7 +53,8 @@ public struct DiskHistory: Hashable, Sendable {
     return all.former
   }
 
-  mutating func become(_ new: Content, by number: String? = nil) {
+  mutating func become(_ new: Content, by number: String? = nil, nonce: String? = nil) {
+    installationNonce = nonce.map { String($0.prefix(16)) }
     if let installation { remember(installation, isInstalled: true) }
     (content, installation, bootsImage) = (new, number.map { String($0.prefix(16)) }, false)
   }

@@ -6,6 +6,7 @@ extension DiskHistory {
   var json: JSONValue {
     .object([
       "content": .string(content.rawValue), "installation": installation.map(JSONValue.string),
+      "installationNonce": installationNonce.map(JSONValue.string),
       "bootsImage": .flag(bootsImage), "former": .strings(ifAny: former),
       "reported": reported.map { .string($0.text) },
       "formerCards": .strings(ifAny: formerCards.map { "\($0)" }),
@@ -24,9 +25,10 @@ extension DiskHistory {
     else { return nil }
     self.init(
       content: content, installation: json["installation"]?.text,
-      bootsImage: json["bootsImage"] == .bool(true),
+      installationNonce: json["installationNonce"]?.text, bootsImage: json["bootsImage"] == .bool(true),
       former: former, reported: json["reported"]?.text.flatMap(DiskMark.init), formerCards: cards)
-    guard (former + [installation].compactMap(\.self)).allSatisfy(DiskMark.isOrder) else { return nil }
+    let orders = former + [installation, installationNonce].compactMap(\.self)
+    guard orders.allSatisfy(DiskMark.isOrder) else { return nil }
     for member in json["orderCards"]?.members ?? [] {
       guard let orderCards = json["orderCards"]?.words(member.key, MACAddress.init) else { return nil }
       cardsByOrder[member.key] = orderCards

@@ -115,6 +115,7 @@ extension BootMachine {
     let installed: [DiskHistory] = records.map(\.history).filter(\.isInstalled)
     if let first = installed.first {
       (machine.history.content, machine.history.installation) = (.installed, first.installation)
+      machine.history.installationNonce = first.installationNonce
       machine.history.bootsImage = installed.allSatisfy(\.bootsImage)
     }
     machine.history.formerCards = records.flatMap(\.installedCards)

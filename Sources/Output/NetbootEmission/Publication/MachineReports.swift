@@ -100,7 +100,7 @@ extension BootMachine {
     guard let last = ended.last else { return false }
     endOrder()
     for installation in ended { history.forgetUnfinishedOrder(String(installation.nonce.prefix(16))) }
-    history.become(.installed, by: last.number ?? last.nonce)
+    history.become(.installed, by: last.number ?? last.nonce, nonce: last.nonce)
     return true
   }
 }

@@ -164,7 +164,8 @@ public struct LocalRoot: RootAccess {
     } catch {
       throw .refused(error)
     }
-    let (plan, published): (BootPlan, [BootMachine]) = (revised.plan, revised.published)
+    let plan = try former.recoveringInstallationNonces(of: revised.plan, in: path)
+    let published = revised.published
     try requireProofs(of: edition, in: plan)
     let tree: BootFiles = BootTree.files(
       of: plan, number: number, root: directory, unchanged: former.unchanged(in: plan, except: published))

@@ -63,6 +63,9 @@ public struct RootView: Sendable {
   /// The network cards of the root's host, or `nil` if they are not known.
   var serverCards: [ServerCard]?
 
+  /// Whether the server accepts `mmx64.efi` as a boot loader, which came with the same version.
+  var servesMokManager: Bool { supportsSites }
+
   /// The machines that are published or were seen.
   public var machines: [ListedMachine] { ListedMachine.all(in: plan, sightings, now: now) }
   /// Installed machines that are no longer published.
