@@ -42,7 +42,7 @@ enum FuzzedMessages {
     guard var edition = Edition(json: first) else { return }
     edition.machines = lines.dropFirst().compactMap { BootMachine(json: $0) }
     guard edition.fault == nil, var revised = try? RevisedPlan(edition, over: BootPlan(), root: "pxe"),
-      (try? revised.checkSettings(taken: edition.taken)) != nil
+      (try? revised.checkSettings(of: edition)) != nil
     else { return }
     let tree = BootTree.files(of: revised.plan, number: 1, root: "/pxe")
     for path in tree.texts.map({ $0.path }) + tree.links.map({ $0.path }) + edition.files.map({ $0.path }) {
