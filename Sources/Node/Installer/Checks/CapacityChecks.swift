@@ -79,14 +79,9 @@ final class CapacityChecks: NodeCheck {
     }
   }
 
-  /// Checks that a file system of the planned type and size is mounted at its path (proc(5), mounts).
+  /// Checks that a file system of the planned type and size is mounted at its path.
   private func checkMount(_ mount: BundleManifest.Mount) throws(InstallerError) {
-    let table = try tree.read("proc/1/mounts", limit: 4 << 20) ?? []
-    let rows = table.split(separator: ASCII.newline).map { row in
-      row.split(separator: ASCII.space).map { String(decoding: $0, as: UTF8.self) }
-    }
-    guard let format = rows.last(where: { $0.count > 3 && $0[1] == mount.path })?[2], format != "autofs"
-    else {
+    guard let format = try tree.findFileSystemType(mountedAt: mount.path), format != "autofs" else {
       return addFinding(.diskLayout, "nothing is mounted at \(mount.path)", subject: mount.path)
     }
     if format != mount.format {

@@ -152,6 +152,8 @@ struct DataDirectories {
     guard let resolvedPath = try tree.resolved(directory.path), let status = try tree.status(resolvedPath),
       let owner = try Accounts(tree).owner(named: user), owner.user != status.owner
     else { return }
+    // imagegen has created only the mount point. The files of the share belong to its server.
+    if try tree.hasNetworkShare(mountedAt: "/" + resolvedPath) { return }
     var command = ["chown", "-R", "-P", "-h"]
     if let unit = directory.unit {
       // The old process would keep creating files.
