@@ -25,4 +25,10 @@ public enum SiteRules {
     instead: "imagegen publish node01 --to pxe --ipxe DIR  # with the files of Debian 13's ipxe")
 
   static let all: [Rule] = [unanswered, missingLoader, loaderWithoutVLANs]
+
+  /// Returns the nodes that have one of these warnings.
+  public static func affectedNodes(in report: Report) -> [String] {
+    let codes = all.map(\.code)
+    return Set(report.diagnostics.filter { codes.contains($0.code) }.compactMap(\.node)).sorted()
+  }
 }

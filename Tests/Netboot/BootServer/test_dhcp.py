@@ -101,7 +101,8 @@ class Remedies(DHCPCase):
     def test_a_change_of_the_server_is_checked_for_the_machines_that_are_not_named(self):
         self.add_machine("n1", 20, [("second", "static")])
         self.warnings(f"--server {SERVER} --interface card1")
-        self.assertIn("warning[NB061]: n1 will not boot", self.imagegen("publish control --interface none"))
+        self.assertRegex(self.imagegen("publish control --interface none"),
+                         r"(?s)warning\[NB061\]: n1 will not boot.*published, but not expected to boot: n1\n")
         self.assertNotIn("NB061", self.imagegen("publish control"))
 
     def test_nixoss_own_installer_needs_a_reservation_beside_another_server(self):

@@ -66,7 +66,7 @@ struct SiteCheck {
     else { return nil }
     return Self.warning(
       SiteRules.unanswered, about: machine, because: problem.reason, help: problem.remedy,
-      label: ("its card", node?.macAddresses.first { $0.value == attempt.connection.mac }?.span))
+      at: node?.macAddresses.first { $0.value == attempt.connection.mac }?.span ?? node?.name.span)
   }
 
   private func unansweredWarning(for range: DiscoveryRange) -> Diagnostic? {
@@ -93,7 +93,7 @@ struct SiteCheck {
       SiteRules.missingLoader, about: machine, because: "the PXE directory has no iPXE for aarch64",
       help:
         "put ipxe-arm64.efi of Debian 13's package ipxe, or a snponly-arm64.efi, into the directory of --ipxe",
-      label: ("its architecture", architecture.span))
+      at: architecture.span ?? node.name.span)
   }
 
   private func vlanWarning(for node: Node, machine: BootMachine) -> Diagnostic? {
@@ -105,17 +105,14 @@ struct SiteCheck {
       SiteRules.loaderWithoutVLANs, about: machine,
       because: "this iPXE is from before 2023, and sends its requests outside the tagged VLAN",
       help: "unpack Debian 13's package ipxe, and name its directory usr/lib/ipxe with --ipxe",
-      label: ("the node", node.name.span))
+      at: node.name.span)
   }
 
-  /// The problem lies between the server and the profile, so the profile's line is only a related place.
   private static func warning(
-    _ rule: Rule, about machine: BootMachine, because reason: String, help: String,
-    label: (text: String, span: Span?)
+    _ rule: Rule, about machine: BootMachine, because reason: String, help: String, at span: Span?
   ) -> Diagnostic {
     Diagnostic(
-      rule, "\(machine.node) will not boot from the network: \(reason)", at: nil,
-      related: label.span.map { [Label(label.text, at: $0)] } ?? [], help: help,
+      rule, "\(machine.node) will not boot from the network: \(reason)", at: span, help: help,
       node: machine.node.description)
   }
 }

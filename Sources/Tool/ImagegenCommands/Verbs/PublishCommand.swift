@@ -46,7 +46,9 @@ enum PublishCommand {
     }
     var report = published.report
     report.merge(published.outdatedImages)
-    try session.show(report, sources: published.registry, summary: [("nodes", published.count)])
+    var sources = published.registry
+    let shown = session.removingAcceptedFindings(from: report, sources: &sources)
+    try session.write(shown, sources: sources, summary: [("nodes", published.count)])
     guard !published.report.hasErrors else {
       if !published.armed.isEmpty { session.tell("nothing was armed") }
       return .findings
@@ -66,6 +68,10 @@ enum PublishCommand {
       session.tell("would publish \(outcome.summary) in \(options.root)")
     } else if let generation = outcome.generation {
       session.tell("published \(outcome.summary) in \(options.root): generation \(generation)")
+      let affectedNodes = SiteRules.affectedNodes(in: shown)
+      if !affectedNodes.isEmpty {
+        session.tell("warning: published, but not expected to boot: \(affectedNodes.abridged())")
+      }
       for (index, step) in nextSteps(after: published, outcome, at: location).enumerated() {
         session.tell((index == 0 ? "next, " : "then ") + step)
       }
