@@ -24,14 +24,6 @@ public struct CancelledSettings {
     "ProtectKernelModules", "ProtectKernelTunables", "ProtectSystem", "ReadOnlyPaths", "ReadWritePaths",
     "TemporaryFileSystem",
   ]
-  /// The devices that `PrivateDevices=` leaves.
-  private static let pseudoDevices: Set<String> = [
-    "/dev/full", "/dev/null", "/dev/ptmx", "/dev/random", "/dev/tty", "/dev/urandom", "/dev/zero",
-  ]
-  /// The directories of the host that `PrivateDevices=` leaves.
-  private static let sharedDeviceDirectories: [TargetPath] = [
-    "/dev/hugepages", "/dev/mqueue", "/dev/pts", "/dev/shm",
-  ].compactMap { TargetPath($0) }
 
   private let service: Service
   private let node: Node
@@ -97,6 +89,7 @@ public struct CancelledSettings {
       if service.rawDirectives.contains(where: { $0.section == "Service" && $0.key == name }) {
         return Cause(reason: "`unit` sets the same directive", remedy: "remove `\(name)` from `unit`")
       }
+      if name == "DevicePolicy" { return causeForDevicePolicy }
       return lines.isRestricting(name) ? nil : cause(forDisabled: name)
     }
     guard exception.operation != .remove else { return nil }
@@ -163,14 +156,27 @@ public struct CancelledSettings {
 
   private func cause(forDevices rules: [String]) -> Cause? {
     let boundPaths = ["BindPaths", "BindReadOnlyPaths"].flatMap(paths(in:))
-    let hidden = rules.map { String($0.prefix { $0 != " " }) }.filter { device in
-      device.hasPrefix("/dev/") && !Self.pseudoDevices.contains(device)
-        && !boundPaths.contains { TargetPath(device)?.isAtOrBelow($0) == true }
-    }
+    let hidden = rules.compactMap { TargetPath(String($0.prefix { $0 != " " })) }
+      .filter { $0.isRestrictableDevice && !boundPaths.contains(where: $0.isAtOrBelow) }.map(\.description)
     guard settings.isOn("PrivateDevices"), !hidden.isEmpty else { return nil }
     return Cause(
       reason: "PrivateDevices= hides \(hidden.abridged())",
       remedy: Self.exception("PrivateDevices", value: "no"))
+  }
+
+  /// With `DevicePolicy=auto`, systemd allows all devices only if the unit names none.
+  private var causeForDevicePolicy: Cause? {
+    guard ["", "auto"].contains(settings.scalar("DevicePolicy") ?? "") else { return nil }
+    if settings.isOn("PrivateDevices") {
+      return Cause(
+        reason: "PrivateDevices= hides the host's devices",
+        remedy: Self.exception("PrivateDevices", value: "no"))
+    }
+    guard !settings.words("DeviceAllow").isEmpty else { return nil }
+    return Cause(
+      reason: "DeviceAllow= still denies every device that it does not name",
+      remedy: Self.exception("DeviceAllow=", value: "[]")
+        + ", or replace this exception with a `DeviceAllow+` that names the device")
   }
 
   private func cause(forCalls calls: [String]) -> Cause? {
@@ -200,10 +206,7 @@ public struct CancelledSettings {
         reason: "\(directive)= keeps the service out of the host's \(directory)",
         remedy: userStep + Self.exception(directive, value: "no") + ", or name a directory inside it")
     }
-    guard settings.isOn("PrivateDevices"), TargetPath("/dev").map(path.isAtOrBelow) == true,
-      !Self.sharedDeviceDirectories.contains(where: path.isAtOrBelow),
-      !Self.pseudoDevices.contains(path.description)
-    else { return nil }
+    guard settings.isOn("PrivateDevices"), path.isRestrictableDevice else { return nil }
     return Cause(reason: "PrivateDevices= hides it", remedy: Self.exception("PrivateDevices", value: "no"))
   }
 

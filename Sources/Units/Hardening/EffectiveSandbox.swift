@@ -1,3 +1,4 @@
+public import FleetModel
 public import SystemdUnits
 
 /// What a unit's sandbox allows, once systemd has added up all of its lines.
@@ -22,6 +23,13 @@ public struct EffectiveSandbox: Sendable {
 
   /// Returns whether the service can open sockets of a family such as `AF_PACKET`.
   public func allows(addressFamily: String) -> Bool { settings.allows(addressFamily) }
+
+  /// Returns whether the unit filters devices, and no line of `DeviceAllow=` names this one.
+  public func denies(device: TargetPath) -> Bool {
+    let allowed = settings.words("DeviceAllow")
+    return (settings.hasDevicePolicy || !allowed.isEmpty) && device.isRestrictableDevice
+      && !allowed.contains(device.description)
+  }
 
   /// Returns whether the service has a capability on the host, and not only in a user namespace of its own.
   public func grants(capability: String) -> Bool {

@@ -28,7 +28,10 @@ public struct ProfileChange: Sendable {
 
   /// Returns the exception that lifts a restriction.
   static func exception(lifting restriction: Restriction) -> Sandbox.Exception {
-    makeException(for: restriction.directive, value: restriction.openValue, reason: restriction.reason)
+    var exception = makeException(
+      for: restriction.directive, value: restriction.openValue, reason: restriction.reason)
+    if restriction == .deviceList { exception.operation = .replace }
+    return exception
   }
 
   private mutating func apply(_ relaxation: Relaxation) {
@@ -36,7 +39,9 @@ public struct ProfileChange: Sendable {
     case .preset(let name):
       service.sandbox.preset.value = name
       changesSandbox = true
-    case .lifting(let restriction): lift(restriction)
+    case .lifting(let restriction):
+      lift(restriction)
+      if restriction == .devicePolicy { lift(.deviceList) }
     case .adding(let item, let directive): add(item, to: directive)
     case .droppingException(let key):
       service.sandbox.exceptions.removeAll { $0.key == key }
@@ -86,8 +91,8 @@ public struct ProfileChange: Sendable {
       exceptions.append(exception)
       return
     }
-    // A line that begins with `~` forbids its items, so the new one needs a line of its own.
-    if let last = exceptions[index].values.last?.value, !last.hasPrefix("~") {
+    // A line that begins with `~` forbids its items, and one of `DeviceAllow=` holds a single rule.
+    if let last = exceptions[index].values.last?.value, !last.hasPrefix("~"), directive != "DeviceAllow" {
       exceptions[index].values[exceptions[index].values.count - 1].value += " " + item
     } else {
       exceptions[index].values.append(Sourced(item, Self.origin))
@@ -117,6 +122,7 @@ public struct ProfileChange: Sendable {
     switch directive {
     case "SystemCallFilter": "calls \(item)"
     case "RestrictAddressFamilies": "opens sockets of \(item)"
+    case "DeviceAllow": "opens \(item.prefix { $0 != " " })"
     case "ExecPaths": "runs programs in \(item)"
     default: "needs \(item)"
     }

@@ -25,6 +25,10 @@ public struct Restriction: Hashable, Sendable {
     "ProtectProc", "default", reason: "reads other processes in /proc")
   static let kernelFigures: Restriction = .init("ProcSubset", "all", reason: "reads system files in /proc")
   static let devices: Restriction = .init("PrivateDevices", reason: "opens a device in /dev")
+  static let devicePolicy: Restriction = .init(
+    "DevicePolicy", "auto", reason: "opens a device that the preset does not list")
+  /// It is lifted with `devicePolicy`, because a list denies all other devices under every policy.
+  static let deviceList: Restriction = .init("DeviceAllow", "", reason: devicePolicy.reason)
   static let readOnlySystem: Restriction = .init(
     "ProtectSystem", reason: "writes outside its own directories")
 
@@ -50,7 +54,7 @@ public struct Restriction: Hashable, Sendable {
     .init("ProtectControlGroups", reason: "manages control groups"),
     .init("ProtectKernelTunables", reason: "changes settings of the kernel"),
     .init("ProtectKernelModules", reason: "reads or loads kernel modules"),
-    .init("DevicePolicy", "auto", reason: "opens a device that the preset does not list"),
+    devicePolicy,
     .init("NoNewPrivileges", reason: "runs a program that gains privileges"),
     .init("ProtectHome", reason: "writes to a home directory"),
     readOnlySystem,

@@ -24,9 +24,11 @@ struct Symptoms {
   /// Returns the most conclusive symptom in the journal, with the newest line that shows it.
   func firstMatch() -> (line: JournalLine, diagnosis: Diagnosis)? {
     let checks: [(JournalLine) -> Diagnosis?] = [
-      missingPath, fatalSystemCall, unexecutableState, generatedCode, changeOfUser, demandForRoot,
+      missingPath, takenAccountName, missingNullDevice, fatalSystemCall, unexecutableState, generatedCode,
+      changeOfUser, demandForRoot,
       unwritableHome,
-      runtimeDirectory, fileInRun, readOnlyPath, hiddenPath, addressFamily, privilegedOperation,
+      runtimeDirectory, fileInRun, readOnlyPath, hiddenPath, filteredDevice, addressFamily,
+      privilegedOperation,
       foreignDirectory,
       missingHome,
       unnamedPrivilege,
@@ -37,6 +39,26 @@ struct Symptoms {
       }
     }
     return nil
+  }
+
+  // MARK: Setting up the process
+
+  /// systemd cannot allocate a dynamic user whose name belongs to a group of the host, such as `video`.
+  private func takenAccountName(in line: JournalLine) -> Diagnosis? {
+    guard line.mentions(["217/user"]), sandbox.hasDynamicUser, let name = service.dynamicUser else {
+      return nil
+    }
+    return Diagnosis(
+      cause: "a dynamic user needs the name \(name), which a user or group of the node may have already",
+      remedy: AccountName("\(name)-service").map { sandbox.advice(applying: [.user($0)]) })
+  }
+
+  private func missingNullDevice(in line: JournalLine) -> Diagnosis? {
+    guard line.mentions(["208/stdin"]), sandbox.unit.values("DevicePolicy", in: "Service").last == "strict"
+    else { return nil }
+    return Diagnosis(
+      cause: "DevicePolicy=strict denies /dev/null, which is the service's standard input",
+      remedy: sandbox.advice(applying: [.adding("/dev/null rw", to: "DeviceAllow")]))
   }
 
   // MARK: Files
@@ -181,6 +203,17 @@ struct Symptoms {
         && line.paths.contains { place.prefixes.contains(where: $0.description.hasPrefix) }
     }
     return place.map { diagnosis(of: $0.restriction, effect: $0.effect) }
+  }
+
+  private func filteredDevice(in line: JournalLine) -> Diagnosis? {
+    guard line.isNotPermitted, let device = line.paths.last(where: sandbox.effective.denies(device:)) else {
+      return nil
+    }
+    let removedRules = service.sandbox.exceptions.filter { $0.key == "DeviceAllow-" }.flatMap(\.itemTexts)
+    let rule = removedRules.first { ($0 + " ").hasPrefix("\(device) ") } ?? "\(device) rw"
+    return Diagnosis(
+      cause: "DeviceAllow= does not name \(device)",
+      remedy: sandbox.advice(applying: [.adding(rule, to: "DeviceAllow")]))
   }
 
   // MARK: Memory and sockets

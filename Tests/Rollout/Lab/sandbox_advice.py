@@ -1,7 +1,6 @@
 """The advice of `deploy` after a failed start, applied literally to real programs."""
 
 import re
-import subprocess
 
 import yaml
 from hosts import DEBIAN
@@ -185,6 +184,9 @@ class Privileges(AdviceCase):
     def test_root_needs_them_too(self):
         self.assert_cured("dropper", python_service(CHANGE_OF_USER, user="root", sandbox=APPLICATION), "CAP_SETGID CAP_SETUID")
 
+    def test_a_service_with_the_name_of_a_group_gets_another_user(self):
+        self.assert_cured("video", shell_service("true"), "user: video-service")
+
     def test_a_program_that_demands_root_gets_it(self):
         self.assert_cured("strict", python_service("assert os.getuid() == 0, 'must be run as root'"), "user: root")
 
@@ -197,31 +199,3 @@ class Privileges(AdviceCase):
     def test_a_program_that_drops_its_capabilities_needs_capset(self):
         code = checked_call("capset", "(ctypes.c_uint32 * 2)(0x20080522, 0), (ctypes.c_uint32 * 6)()")
         self.assert_cured("modest", python_service(code), "SystemCallFilter+: {value: capset,")
-
-
-class HostCapabilities(AdviceCase):
-    """These count only outside a user namespace, so the program that has failed in the lab gets them on this machine."""
-
-    def assert_granted(self, name: str, code: str) -> None:
-        output = self.fail_to_start(name, python_service(code, sandbox=APPLICATION))
-        keys = yaml.safe_load(advised_keys(output[output.rindex("help: "):]))
-        capability = keys["sandbox"]["except"]["AmbientCapabilities+"]["value"].lower().replace("cap_", "+")
-        if capability[1:] not in subprocess.check_output(["setpriv", "--dump"], text=True):
-            self.skipTest(f"root lacks {capability[1:]} on this machine")
-        for granted, status in ("-all", 1), (capability, 0):
-            command = ["setpriv", "--reuid=65534", f"--inh-caps={granted}", f"--ambient-caps={granted}", "/usr/bin/python3", "-c", code]
-            self.assertEqual(subprocess.run(command, cwd="/", check=False).returncode, status)
-
-    def test_a_higher_priority(self):
-        self.assert_granted("eager", "import os\nos.setpriority(os.PRIO_PROCESS, 0, -1)")
-
-    def test_locked_memory(self):
-        self.assert_granted("secretive", "import resource\nresource.setrlimit(resource.RLIMIT_MEMLOCK, (0, 0))\n" + checked_call("mlockall", "1"))
-
-    def test_a_higher_limit(self):
-        lower = "import resource\nresource.setrlimit(resource.RLIMIT_CORE, (0, 0))\n"
-        self.assert_granted("greedy", lower + checked_call("setrlimit", "4, (ctypes.c_ulong * 2)(1, 1)"))
-
-    def test_the_clock(self):
-        # ADJ_TICK with a tick of zero leaves the clock alone: a caller that may set it gets EINVAL.
-        self.assert_granted("timely", checked_call("adjtimex", "(ctypes.c_uint32 * 128)(0x4000)"))

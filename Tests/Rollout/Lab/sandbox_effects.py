@@ -82,6 +82,7 @@ EXCEPTIONS = [
     capability("CAP_WAKE_ALARM"), capability("cap_net_admin", "capable CAP_NET_ADMIN"),
 ]
 # These have only to load. No preset sets them, except for DevicePolicy, whose BPF program a lab host may not install.
+# Tests/VM/host-privileges probes that filter.
 LOADED = {
     "AppArmorProfile": "probed", "BindPaths": "/srv/open:/mnt", "BindReadOnlyPaths": "/srv/open", "ExecPaths": "/usr",
     "DevicePolicy": "strict",

@@ -106,6 +106,28 @@ struct SandboxSuspectTests {
     #expect(advice.hasPrefix(#"set `user: web` and `sandbox: {except: {PrivateTmp: {value: "no","#))
   }
 
+  @Test func `lifting the device policy also empties the list of devices`() throws {
+    let sandbox = try makeSandbox("sandbox: {preset: network-controller}")
+    let advice = sandbox.advice(lifting: try #require(Restriction.named("DevicePolicy")))
+    #expect(advice.contains(#"DeviceAllow=: {value: "","#))
+    #expect(advice.contains("DevicePolicy: {value: auto,"))
+  }
+
+  @Test func `only a device that the filter denies is added to it`() throws {
+    let preset = "sandbox: {preset: network-controller}"
+    let denied = try suspect("open /dev/fuse: operation not permitted", keys: preset)
+    #expect(denied?.remedy.contains("DeviceAllow+: {value: /dev/fuse rw,") == true)
+    let allowed = try suspect("ioctl /dev/net/tun: operation not permitted", keys: preset)
+    #expect(allowed?.remedy.contains("DeviceAllow") == false)
+  }
+
+  @Test func `a removed device comes back without the other removed ones`() throws {
+    let removal = "DeviceAllow-: {value: [/dev/kvm rw, /dev/net/tun rw], reason: test}"
+    let keys = "sandbox: {preset: virtual-machine-manager, except: {\(removal)}}"
+    let found = try suspect("open /dev/kvm: operation not permitted", keys: keys)
+    #expect(found?.remedy.contains("{DeviceAllow-: {value: /dev/net/tun rw, reason: test}}") == true)
+  }
+
   @Test(arguments: [
     "open /etc/web.conf: no such file or directory", "JIT enabled", "housekeepermissions failed",
     "12:00:01 connect /run/a.sock: permission denied",
