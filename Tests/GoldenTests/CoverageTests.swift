@@ -45,6 +45,7 @@ import YAMLSources
     "NB061": "publish alone knows the server's networks: see Tests/Netboot/BootServer/test_dhcp.py",
     "NB062": "publish alone knows the loaders: see Tests/Netboot/BootServer/test_dhcp.py",
     "NB063": "publish alone knows the loaders: see Tests/Netboot/BootServer/test_dhcp.py",
+    "NB064": "publish alone knows the server's cards: see Tests/Netboot/BootServer/test_dhcp.py",
     "NB075": "publish alone knows the root: see Tests/Netboot/BootServer/test_loaders.py",
     "NB076": "publish alone knows the root: see Tests/Netboot/BootServer/test_loaders.py",
     "NB077": "publish alone knows the root: see Tests/Netboot/BootServer/test_loaders.py",

@@ -15,7 +15,7 @@ public enum FleetRules {
     unmatchedLink, singleReplica,
     OpenPortCheck.containerRule, ContainerCheck.storedSecret, OpenPortCheck.rule,
     HealthWaitCheck.missingCheckRule, HealthWaitCheck.noEffectRule,
-    PortConflictCheck.lockoutRule, PortSourceCheck.rule,
+    PortConflictCheck.lockoutRule, PortSourceCheck.rule, PortSourceCheck.outsideTunnelRule,
   ].sorted { $0.code < $1.code }
 
   static let duplicateNode = Rule(

@@ -10,6 +10,15 @@ enum PortSourceCheck {
     example: "ports: {sql: {tcp: 5432, network: lan, from: [\"2001:db8::7\"]}}  # lan has IPv4",
     instead: "ports: {sql: {tcp: 5432, from: [\"2001:db8::7\"]}}")
 
+  static let outsideTunnelRule: Rule = .init(
+    "FL133", "source-outside-unmanaged-network", .warning,
+    finds:
+      "A source in the `from` of a port that is bound to an unmanaged network which does not contain it.",
+    why: "The port answers only through the tunnel, so that source is locked out.",
+    example: "ports: {sql: {tcp: 5432, network: mesh, from: [peers, 198.51.100.7]}}",
+    instead: "ports: {sql: {tcp: 5432, from: [10.21.0.0/24, 198.51.100.7]}}  # mesh is 10.21.0.0/24",
+    ignoreWhen: "The VPN routes that source's packets through the tunnel.")
+
   static func report(on node: Node) -> Report {
     var report = Report()
     for port in node.services.flatMap(\.ports) where !port.sources.isEmpty {
@@ -27,7 +36,28 @@ enum PortSourceCheck {
             at: source.span, help: "remove this source, or the port's `network`",
             node: node.name.value.description))
       }
+      for finding in sourcesOutsideTunnel(of: port, on: node) { report.add(finding) }
     }
     return report
+  }
+
+  private static func sourcesOutsideTunnel(of port: Port, on node: Node) -> [Diagnostic] {
+    guard
+      let network = node.unmanagedAddresses.first(where: { $0.network.name.value == port.network?.value })?
+        .network,
+      let block = network.block?.value
+    else { return [] }
+    return port.sources.filter { source in
+      source.value.base.width == block.base.width && !block.covers(source.value)
+        && !source.value.covers(block)
+    }.map { source in
+      Diagnostic(
+        outsideTunnelRule,
+        "\(source.value.shortDescription) is outside network \(network.name.value), the only way to port \(port.name.value)",
+        at: source.span,
+        help:
+          "to admit it on the node's own cards too, remove the port's `network`, and write \(block) in `from` for the hosts of \(network.name.value)",
+        node: node.name.value.description)
+    }
   }
 }

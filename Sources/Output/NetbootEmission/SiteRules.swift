@@ -24,7 +24,15 @@ public enum SiteRules {
     example: "imagegen publish node01 --to pxe  # with Debian 12's ipxe",
     instead: "imagegen publish node01 --to pxe --ipxe DIR  # with the files of Debian 13's ipxe")
 
-  static let all: [Rule] = [unanswered, missingLoader, loaderWithoutVLANs]
+  public static let foreignAddress: Rule = .init(
+    "NB064", "address-of-another-host", .warning,
+    finds: "An address in --server or --interface that the host of the PXE directory does not have.",
+    why: "dnsmasq waits for that address without an error, and no machine gets its boot file.",
+    example: "imagegen publish --all --to pxe --server 10.9.0.3  # on the host 10.9.0.2",
+    instead: "imagegen publish --all --to pxe --server 10.9.0.2",
+    ignoreWhen: "You copy the PXE directory to its server, or the host gets the address later.")
+
+  static let all: [Rule] = [unanswered, missingLoader, loaderWithoutVLANs, foreignAddress]
 
   /// Returns the nodes that have one of these warnings.
   public static func affectedNodes(in report: Report) -> [String] {

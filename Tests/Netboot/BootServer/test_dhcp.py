@@ -105,6 +105,14 @@ class Remedies(DHCPCase):
                          r"(?s)warning\[NB061\]: n1 will not boot.*published, but not expected to boot: n1\n")
         self.assertNotIn("NB061", self.imagegen("publish control"))
 
+    def test_an_address_that_the_server_does_not_have_gets_a_warning(self):
+        for options, message in (("--server 10.9.0.3", f"that host has {SERVER} (card0)"), ("--server 192.168.1.2", "correct --server"),
+                                 ("--server 10.9.0.10", "the address of rack/control"),
+                                 (f"--server {SERVER} --interface 10.9.1.3", "correct --interface")):
+            self.assertRegex(self.imagegen(f"publish --all {options}"), r"(?s)NB064.*" + re.escape(message))
+        self.assertNotIn("warning", self.imagegen(f"publish --all --server {SERVER} --interface {SECOND_CARD}"))
+        self.assertIn("not an IP address", self.refused("publish --all --server 10.9.0.256"))
+
     def test_nixoss_own_installer_needs_a_reservation_beside_another_server(self):
         self.assertNotIn("reserve", self.imagegen("publish --all"))
         self.assertIn("reserve the addresses of rack/control", self.imagegen(f"publish --all --dhcp proxy --server {SERVER}"))
@@ -124,7 +132,9 @@ class Remedies(DHCPCase):
 
     def test_a_proxy_on_a_second_card_takes_the_reports_there(self):
         self.add_machine("n1", 20, [("second", "static")])
-        self.warnings(f"--server {SERVER} --dhcp proxy --interface card1")
+        warning, = self.warnings(f"--server {SERVER} --dhcp proxy")
+        self.assertIn("needs a DHCP server of yours", warning["help"])
+        self.warnings(self.follow(warning))
         self.assertEqual([self.served()[card].words["imagegen.server"] for card in (mac(1), mac(40))], [SERVER, SECOND_CARD])
 
     def test_a_tagged_vlan_needs_a_recent_ipxe(self):

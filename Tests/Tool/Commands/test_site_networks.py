@@ -158,11 +158,20 @@ class SourcesAndRanges(SiteCase):
                 ("tcp: 80, from: [198.51.100.7/24]", "PR022", "host bits", "198.51.100.0/24"),
                 ("tcp: 80, from: [office.example]", "PR022", "not an address", ""),
                 ('tcp: 80, from: ["::ffff:198.51.100.7"]', "PR022", "IPv4-mapped", ""),
+                ("tcp: 80, from: [mesh]", "PR022", "is not local", "`network`"),
                 ("tcp: 80, from: [peer]", "PR022", "is not local", "peers"),
                 ('tcp: 80, network: lan, from: ["2001:db8::7"]', "FL132", "no IPv6 address", "`network`")):
             with self.subTest(port):
                 self.write_service(f"web: {{{port}}}")
                 self.assertIn(fix, self.assert_refused(code, text))
+
+    def test_a_source_outside_the_tunnel_gets_a_warning_whose_help_admits_it(self):
+        self.write_service("web: {tcp: 80, network: mesh, from: [peers, 198.51.100.7, 10.21.0.9]}")
+        warning, = (finding for finding in self.findings("warning") if finding["code"] == "FL133")
+        self.assertIn("198.51.100.7", warning["message"])
+        self.write_service(f"web: {{tcp: 80, from: [{re.search('write ([0-9./]+)', warning['help'])[1]}, 198.51.100.7]}}")
+        self.assertNotIn("FL133", str(self.findings("warning")))
+        self.assertIn("ip saddr 198.51.100.7 tcp dport { 80 } accept", self.output("a/files/etc/imagegen/firewall.nft"))
 
     def test_a_range_is_refused_where_one_number_is_needed(self):
         data = "data: {tcp: 30000-30100, from: [peers]}"
@@ -257,6 +266,13 @@ class NodesBehindNAT(SiteCase):
     def test_the_node_needs_a_gateway(self):
         self.edit("fleet.yaml", " gateway: 10.9.0.1,", "")
         self.assertIn("`gateway`", self.assert_refused("FL020", "no common network"))
+
+    def test_a_public_network_with_a_cidr_needs_a_gateway_too(self):
+        self.write_fleet("internet: {cidr: 203.0.113.0/24}")
+        self.assertIn("give network internet a `gateway`", self.assert_refused("FL020", "no common network"))
+        self.write_fleet("internet: {cidr: 203.0.113.0/24, gateway: 203.0.113.1}")
+        self.assertEqual(self.findings(), [])
+        self.assertNotIn("no effect", str(self.findings("note")))
 
     def test_the_help_for_the_other_direction_is_a_vpn_and_works(self):
         self.edit("nodes/a.yaml", "[app]", "[exporter]")

@@ -90,7 +90,7 @@ struct EffectCheck {
           lack.isDeferred ? IntentRules.deferredKey : IntentRules.idleKey,
           lack.isDeferred
             ? "deploy does not apply \(finding.path) on \(names): \(lack.reason)"
-            : "\(finding.path) has no effect on \(names): \(lack.reason)",
+            : "\(finding.path) \(lack.isFact ? "only describes the network of" : "has no effect on") \(names): \(lack.reason)",
           at: nodes.span, help: lack.help, severity: lack.isExpected ? .note : nil))
     }
     return report

@@ -34,6 +34,13 @@ extension Evaluation {
       return
         "\(common), or give a network of \(entry.name.value) an \(family) `gateway` that leads to \(address)"
     }
+    let isolated = peer.addresses.first { item in
+      (wanted == nil || item.network == wanted) && !item.address.value.isPrivate
+        && context.fleet.networks[item.network]?.isManaged == true
+    }
+    if let isolated {
+      return "\(common), or give network \(isolated.network) a `gateway` if it is connected to the internet"
+    }
     let canShareSite = { (addresses: [NodeEntry.Address]) in
       addresses.compactMap { context.fleet.networks[$0.network] }.contains { $0.isManaged && $0.block != nil }
     }

@@ -72,6 +72,8 @@ enum Effect: Sendable {
     var help: String
     /// Whether a sound profile may have the key there.
     var isExpected = false
+    /// Whether the key describes something that references and checks read all the same.
+    var isFact: Bool = false
   }
 
   /// For `explain` and the manual, with values in backticks.
@@ -228,7 +230,7 @@ enum Effect: Sendable {
     return Lack(
       reason: "imagegen does not configure the network there",
       help: "leave the network to the host, or set `networkd: true` if systemd-networkd alone configures it",
-      isExpected: isFact)
+      isExpected: isFact, isFact: isFact)
   }
 
   private static func words(_ outputs: [Output], quote: String = "") -> String {

@@ -75,9 +75,12 @@ enum Grammar {
   static let nodeAddress = ScalarType("an IPv4 or IPv6 address, dhcp or slaac", isUnique: true) {
     NodeAddress($0) != nil
   }
-  static let block = ScalarType("a network such as 192.168.100.0/24, with all host bits zero") {
-    AddressBlock($0) != nil
-  }
+  static let block = ScalarType(
+    "a network such as 192.168.100.0/24, with all host bits zero",
+    help: { text in
+      guard case .fixed(let address, let prefix?)? = NodeAddress(text) else { return nil }
+      return "did you mean \(address.masked(to: prefix))/\(prefix)?"
+    }, accepts: { AddressBlock($0) != nil })
   static let host = ScalarType("a host name or an address", isUnique: true) {
     IPAddress($0) != nil || domain.accepts($0)
   }

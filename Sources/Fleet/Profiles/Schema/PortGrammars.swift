@@ -1,3 +1,4 @@
+internal import Diagnostics
 internal import FleetModel
 
 extension Grammar {
@@ -42,7 +43,15 @@ extension Grammar {
         cause: "has host bits after its prefix",
         help: "write \(address) for this host, or \(address.masked(to: prefix))/\(prefix) for its network")
     }
-    guard text.contains(where: ".:/".contains) else { return nil }
+    guard text.contains(where: ".:/".contains) else {
+      let isMisspelt = Suggestion.nearest(to: text, in: Port.Scope.named.map(\.description)) != nil
+      guard Port.Scope(text) == nil, !isMisspelt else { return nil }
+      return ScalarType.Refusal(
+        cause: "is not local, peers, clients, an address or a prefix",
+        help:
+          "to admit the hosts of a network, write its `cidr` here, or set the port's `network` and `from: [peers]`"
+      )
+    }
     return ScalarType.Refusal(
       cause: "is not an address or a prefix",
       help: "write an address such as 198.51.100.7, or a prefix such as 198.51.100.0/24")

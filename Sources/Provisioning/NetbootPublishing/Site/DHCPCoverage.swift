@@ -23,6 +23,7 @@ struct DHCPCoverage {
   struct Attempt {
     let connection: MachineWiring.Connection
     let outcome: Outcome
+    let mode: DHCPMode
   }
 
   let server: BootServer
@@ -54,7 +55,7 @@ struct DHCPCoverage {
   /// Returns the attempt that decides whether a machine boots, or `nil` if imagegen's DHCP has no part in that.
   func decisiveAttempt(among connections: [MachineWiring.Connection]) -> Attempt? {
     guard plan.dhcp.answersRequests, !plan.isIPv6 else { return nil }
-    return connections.map { Attempt(connection: $0, outcome: outcome(of: $0)) }.min {
+    return connections.map { Attempt(connection: $0, outcome: outcome(of: $0), mode: plan.dhcp) }.min {
       $0.outcome < $1.outcome
     }
   }
@@ -91,6 +92,8 @@ extension DHCPCoverage.Attempt {
       return (
         "the boot server's DHCP does not listen on its card in \(network ?? "that network")",
         "add `--interface \(address)`, which makes it answer there too"
+          + (mode == .proxy
+            ? "; as a proxy assigns no addresses, that network also needs a DHCP server of yours" : "")
       )
     case .ignored, .ignoredBehindRelay:
       return (

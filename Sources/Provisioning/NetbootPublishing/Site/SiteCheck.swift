@@ -10,12 +10,14 @@ internal import NetbootEmission
 struct SiteCheck {
   private let plan: BootPlan
   private let coverage: DHCPCoverage
+  private let serverCards: [ServerCard]
   private let files: [String: DigestedBytes]
 
   /// - Parameter files: The new files of the publication, by their paths in the store.
   init(plan: BootPlan, serverCards: [ServerCard]?, files: [String: DigestedBytes]) {
     self.plan = plan
     self.files = files
+    self.serverCards = serverCards ?? []
     var registry = SourceRegistry()
     let tree = RootReading.tree(of: BootPlan(), BootTree.dhcpFiles(of: plan), number: 0, root: "", &registry)
     coverage = DHCPCoverage(of: BootServer(tree), plan: plan, serverCards: serverCards)
@@ -24,6 +26,9 @@ struct SiteCheck {
   /// Returns the warnings about the edition's machines and the ranges for discovery.
   func report(on nodes: [Node], in edition: Edition) -> Report {
     var report = Report()
+    if edition.server != nil || edition.interfaces != nil {
+      for finding in plan.listeningAddresses.compactMap(foreignAddressWarning) { report.add(finding) }
+    }
     guard plan.dhcp != .off else { return report }
     let unified = Set(edition.machines.filter { !$0.unified.isEmpty }.map(\.identity))
     for node in nodes {
@@ -58,6 +63,25 @@ struct SiteCheck {
     guard plan.dhcp != .own, !names.isEmpty else { return nil }
     return
       "NixOS's installer takes only a lease, so reserve the addresses of \(names.abridged()) in your DHCP server"
+  }
+
+  /// Returns a warning if one of the server's addresses seems to be a mistake.
+  private func foreignAddressWarning(for address: IPAddress) -> Diagnostic? {
+    let networks = Set(plan.machines.flatMap { $0.wiring?.networks ?? [] })
+    let candidates = serverCards.filter { card in networks.contains { $0.contains(card.address) } }
+    let owner = plan.machines.first { $0.cards.contains { $0.address == address } }
+    // A host outside the machines' networks only prepares the PXE directory for its server.
+    guard !serverCards.contains(where: { $0.address == address }), owner != nil || !candidates.isEmpty else {
+      return nil
+    }
+    let choices = candidates.map { "\($0.address) (\($0.name))" }.joined(separator: ", ")
+    return Diagnostic(
+      SiteRules.foreignAddress,
+      owner.map { "\(address) is the address of \($0.identity), and not of the boot server" }
+        ?? "no card of the PXE directory's host has the address \(address), so no machine reaches it there",
+      at: nil,
+      help: "correct \(address == plan.serverAddress ? "--server" : "--interface")"
+        + (choices.isEmpty ? "" : "; that host has \(choices)"))
   }
 
   private func unansweredWarning(for machine: BootMachine, node: Node?) -> Diagnostic? {

@@ -118,7 +118,7 @@ struct PublishOptions {
     guard let server, IPAddress(server) == nil else { return }
     let parts: [Substring] = server.split(separator: ":", omittingEmptySubsequences: false)
     let isHost: Bool =
-      !parts[0].isEmpty
+      !parts[0].isEmpty && (IPAddress(String(parts[0])) != nil || parts[0].contains(where: \.isLetter))
       && parts[0].allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) || ".-".contains($0) }
     if isHost, parts.count == 1 { return }
     if isHost, parts.count == 2, parts[1].allSatisfy(\.isNumber), let port = UInt16(parts[1]), port > 0 {
