@@ -97,7 +97,7 @@ public enum ImageFitness {
     }
   }
 
-  /// Returns an error if the module's devices cannot work without their firmware, and a warning if some may.
+  /// Returns an error if all of the module's devices need their missing firmware, and a warning if some may.
   private static func firmwareFinding(for module: Sourced<String>, of node: Node, in contents: ImageContents)
     -> Diagnostic?
   {
@@ -106,13 +106,15 @@ public enum ImageFitness {
     let lacksDirectory = known.map { !contents.firmware.contains($0.directory) } ?? false
     let file = contents.missingFirmware[module.value]
     guard lacksDirectory || file != nil else { return nil }
+    let isRequired =
+      known.map { !$0.hasSafeMode || node.compatibility.includes(.firmwareAgainstSafeMode) } ?? false
     let help =
       known.map { "add netboot: {firmware-files: [\($0.package)]}\($0.remark)" }
       ?? "add the package that `apt-file search \(file ?? name)` names to netboot: {firmware-files: […]}"
     return Diagnostic(
       NetbootRules.firmwareMissing,
       "the boot image has no firmware files for \(name)" + (file.map { ", such as \($0)" } ?? ""),
-      at: module.span, help: help, severity: lacksDirectory && known?.isRequired == true ? .error : .warning,
+      at: module.span, help: help, severity: lacksDirectory && isRequired ? .error : .warning,
       node: node.name.value.description)
   }
 

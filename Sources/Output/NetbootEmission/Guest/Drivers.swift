@@ -33,19 +33,18 @@ public enum Drivers {
     let package: String
     /// What the advice says after the package.
     var remark: String = ""
-    /// Whether the cards have no link without it.
-    var isRequired: Bool = true
+    /// Whether the cards still have a link without it, but few features.
+    var hasSafeMode: Bool = false
   }
 
   /// The firmware that common cards of servers need, by driver.
   static let firmware: [String: Firmware] = [
     "bnx2": Firmware(directory: "bnx2", package: "firmware-bnx2"),
     "bnx2x": Firmware(directory: "bnx2x", package: "firmware-bnx2x"),
-    // Without it, the cards run in a safe mode with few features.
     "ice": Firmware(
       directory: "intel", package: "firmware-intel-misc",
-      remark: "; in Debian 12, it is firmware-misc-nonfree",
-      isRequired: false),
+      remark: "; Debian 12 has it in firmware-misc-nonfree",
+      hasSafeMode: true),
     "qede": Firmware(directory: "qed", package: "firmware-qlogic"),
   ]
 
