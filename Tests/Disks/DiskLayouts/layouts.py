@@ -232,6 +232,7 @@ def scripts(evaluated, disko, folder):
     for name, text in texts.items():
         text = re.sub(r"/nix/store/[a-z0-9]{32}-disk-deactivate/", "/disko/disk-deactivate/", text)
         text = re.sub(r"^exec /nix/store/[a-z0-9]{32}-disko ", "exec bash /disko/disko ", text, flags=re.M)
+        text = text.replace("uses_installer_programs=\n", "uses_installer_programs=yes\n")
         with open(f"{folder}/{name}", "w") as file:
             file.write(text)
     return True

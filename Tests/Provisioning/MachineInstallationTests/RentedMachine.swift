@@ -69,6 +69,7 @@ final class RentedMachine {
   /// Only its first mebibytes exist.
   func addDisk(_ name: String, gibibytes: Int, serial: String = "") throws {
     try write("\(gibibytes << 21)\n", to: "block/\(name)/size")
+    try write("512\n", to: "block/\(name)/queue/logical_block_size")
     try write(serial, to: "block/\(name)/serial")
     _ = try run("truncate -s 8M dev/\(name)")
   }
