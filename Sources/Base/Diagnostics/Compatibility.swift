@@ -60,6 +60,7 @@ extension Compatibility {
     case passwordsInAllURLs
     case onlyUsedFlakeModules
     case lintedShippedUnits
+    case firmwareAgainstSafeMode
     case pathOfExistingUnits
     case savedClusterMembers
     case majorityBeforeBackup
@@ -259,6 +260,12 @@ extension Compatibility.Change {
       .init(
         since: "0.6.0",
         situation: "A unit or drop-in in a service's `files` has a mistake that `lint` reports as an error",
+        before: "warning",
+        after: "error")
+    case .firmwareAgainstSafeMode:
+      .init(
+        since: "0.6.0",
+        situation: "A profile names the driver `ice`, and its boot image lacks that firmware (NB041)",
         before: "warning",
         after: "error")
     case .pathOfExistingUnits:
