@@ -1,6 +1,7 @@
 internal import Diagnostics
 internal import FleetModel
 internal import Hardening
+internal import SystemdUnits
 
 /// Recognises the errors that programs typically log when their sandbox restricts them.
 struct Symptoms {

@@ -2,7 +2,7 @@ node: node01
 roles: [server]
 mac: "52:54:00:00:00:01"
 addresses: {lan: 10.1.0.11, mesh: 10.21.0.1}
-services: [broker]
+services+: [broker]
 disk:
   layout: lvm
   device: /dev/disk/by-id/virtio-lab-node01
