@@ -14,7 +14,10 @@ class Installers(ServerCase):
         self.write(f"{directory}/initrd", "initrd")
 
     def publish(self, status=0):
-        return self.findings("publish --all --to pxe --dry-run", status)
+        # A tagged VLAN needs a newer iPXE than Debian 12's, such as that of nixpkgs.
+        for name in "undionly.kpxe", "snp.efi":
+            self.write(f"ipxe/{name}", "1.21.1+ autoexec.ipxe")
+        return self.findings("publish --all --to pxe --dry-run --ipxe profiles/site/ipxe", status)
 
     def test_the_advice_leads_from_a_vlan_or_firmware_to_the_nodes_own_installer(self):
         for write, netboot, code in [(self.write_tagged_node, {"tagged": True}, "NX053"),
