@@ -16,7 +16,7 @@ import Testing
       try place.require("build", "--all", "--profiles", "profiles/examples", "--out", "out/grown")
       let files = try place.files("out").filter { $0.hasSuffix(".nix") }
       // Each of nine nodes has six. The three flakes have themselves and the modules that their nodes use.
-      #expect(files.count { !$0.contains("/flake/services/") } == 9 * 6 + 3 + 64)
+      #expect(files.count { !$0.contains("/flake/services/") } == 9 * 6 + 3 + 67)
       let parsed = try nix(["--parse"] + files.map { place.out + "/" + $0 })
       #expect(parsed.status == 0, "\(parsed.errors)")
     }

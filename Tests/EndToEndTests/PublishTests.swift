@@ -237,7 +237,7 @@ import Testing
           "--dry-run has no effect with --disarm"
         ),
         (["publish", "node01", "--retire", "--all", "--to", "pxe"], 2, "--all has no effect with --retire"),
-        (["publish", "node01", "--server", "http://10.44.0.1:8080", "--to", "pxe"], 2, "on port 80"),
+        (["publish", "node01", "--server", "http://10.44.0.1:8080", "--to", "pxe"], 2, "--http-port"),
         (
           ["prove", "node01", "--server", "a\nport=53", "--to", "pxe"], 2,
           "is not an IP address or a host name"

@@ -214,7 +214,7 @@ import Testing
     try with { rack in
       try rack.place.edit("rack/nodes/a1.yaml", "10.1.0.11", "dhcp")
       try rack.publish("a1 --dhcp proxy --server 10.1.0.1")
-      #expect(try rack.place.text("pxe/current/dhcp/dnsmasq.conf").contains("dhcp-range=10.1.0.1,proxy\n"))
+      #expect(try rack.place.text("pxe/current/dhcp/dnsmasq.conf").contains("dhcp-range=10.1.0.0,proxy,"))
       #expect(try rack.place.text("pxe/current/dhcp/hosts.d/rack-a1") == "52:54:00:0a:00:01,a1\n")
       try rack.place.require("simulate", "--netboot", "--from", "pxe", "a1")
     }

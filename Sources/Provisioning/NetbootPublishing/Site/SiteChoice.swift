@@ -17,7 +17,7 @@ struct SiteChoice: Sendable {
       throw CommandFailure(
         status: .environment,
         message:
-          "the imagegen on the boot server is too old for --dhcp external, --http-port and --interface",
+          "--dhcp external, --http-port and --interface need a newer imagegen on the boot server",
         help: "install imagegen 0.6.0 or later there")
     }
     httpPort = request.httpPort
