@@ -103,9 +103,12 @@ class BootServer(unittest.TestCase):
     def test_with_external_dhcp_it_leaves_port_80_to_another_web_server(self):
         on = self.stack.on
         on("boot", "systemctl start nginx")
-        enable = re.search(r"`sudo (sh .* enable)`", self.publish("publish n1 --dhcp external"))[1]
+        enable = re.search(r"`sudo (sh .* enable)`", self.publish("boot arm n1 --yes --dhcp external"))[1]
         self.assertIn("--http-port", on("boot", enable, 1))
         self.publish("publish n1 --http-port 8080")
+        self.assertIn("disarm them, publish them again", on("boot", enable, 1))
+        self.publish("publish --disarm n1")
+        self.publish("publish n1")
         self.addCleanup(on, "boot", re.search(r"`sudo (sh .* disable)`", on("boot", enable))[1])
         eventually(lambda: self.get("current/http/boot.ipxe", port=8080) == "200")
         self.assertIn(":8080/", self.stack.type(f"imagegen lab exec -- curl -sS --noproxy '*' tftp://{SERVER}/autoexec.ipxe"))
