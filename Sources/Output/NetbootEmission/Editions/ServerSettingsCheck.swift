@@ -61,7 +61,7 @@ struct ServerSettingsCheck {
       notes.append("machines that wait in the boot image still ask port \(former.httpPort); restart them")
     }
     for port in plan.httpPorts.dropFirst() {
-      let machines = Set(plan.formerPorts.filter { $0.port == port }.map(\.machine)).sorted()
+      let machines = Set(plan.formerPorts.filter { $0.port == port }.map(\.user.machine)).sorted()
       notes.append(
         "the web server also listens on port \(port) for \(machines.abridged()), "
           + "until a publication finds them no longer armed, and their unified images renewed")
