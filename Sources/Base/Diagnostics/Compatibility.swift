@@ -15,8 +15,12 @@ public struct Compatibility: Hashable, Sendable {
 
   /// Returns whether the fleet gets the new behaviour of a change.
   public func includes(_ change: Change) -> Bool {
-    isAtLeast(change.entry.version)
+    isAtLeast(Self.versions[change] ?? change.entry.version)
   }
+
+  /// The version of each change, parsed once because builds ask for them very often.
+  private static let versions: [Change: DottedVersion] = Dictionary(
+    uniqueKeysWithValues: Change.allCases.map { ($0, $0.entry.version) })
 
   /// Returns a rule's severity, which is at most a warning until the fleet names the version in `Rule.since`.
   public func severity(of rule: Rule) -> Severity {

@@ -8,6 +8,8 @@ struct UnitShape: Hashable, Sendable {
   let units: [UnitFile]
   /// All that counts. Each kind of part ends with a byte of its own, which UTF-8 does not have.
   private var bytes: [UInt8] = []
+  /// A sum that is much quicker than a real hash, and tells most shapes of one length apart.
+  private var checksum: Int = 0
 
   init(_ units: [UnitFile]) {
     self.units = units
@@ -22,6 +24,7 @@ struct UnitShape: Hashable, Sendable {
         }
       }
     }
+    checksum = bytes.reduce(0) { $0 &* 31 &+ Int($1) }
   }
 
   private mutating func add(_ part: String, end: UInt8) {
@@ -29,10 +32,11 @@ struct UnitShape: Hashable, Sendable {
     bytes.append(end)
   }
 
-  /// Comparing the bytes is much quicker than hashing them.
-  func hash(into hasher: inout Hasher) { hasher.combine(bytes.count) }
+  func hash(into hasher: inout Hasher) { hasher.combine(checksum) }
 
-  static func == (left: UnitShape, right: UnitShape) -> Bool { left.bytes == right.bytes }
+  static func == (left: UnitShape, right: UnitShape) -> Bool {
+    left.checksum == right.checksum && left.bytes == right.bytes
+  }
 
   /// For each profile line of these units, that of an equal shape; `nil` unless every line has exactly one.
   func lines(in other: UnitShape) -> [Span: Span]? {

@@ -88,6 +88,7 @@ public enum Hardening {
     _ port: Sourced<PortNumber>, in lines: SandboxLines, exceptions: [Sandbox.Exception],
     _ report: inout Report
   ) {
+    guard !exceptions.isEmpty else { return }
     let settings = lines.settings
     let capability = Capability.bindService.name
     let isBounded = settings.capabilities.contains(capability)

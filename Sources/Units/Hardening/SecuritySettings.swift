@@ -131,8 +131,13 @@ struct SecuritySettings {
   }
 
   private mutating func read(_ key: String, _ value: String) {
-    let isInverted = value.first == "~"
-    let words = value.drop { $0 == "~" }.split(separator: " ").map(String.init)
+    let isInverted = value.utf8.first == UInt8(ascii: "~")
+    // Most directives are not lists, so the value is split only when it is needed.
+    var words: [String] {
+      value.utf8.drop { $0 == UInt8(ascii: "~") }.split(separator: UInt8(ascii: " ")).map {
+        String(Substring($0))
+      }
+    }
     switch key {
     case "CapabilityBoundingSet":
       Self.merge(Set(words), isInverted, initial: Self.allCapabilities, into: &capabilities)

@@ -11,6 +11,8 @@ import SystemdUnits
 struct MountWatchUnit {
   static let fileName: String = stem + "@.service"
   private static let stem: String = BundleManifest.Unit.mountWatchStem
+  private static let startCommand: String = command(running: Resource.awaitMounts)
+  private static let stopCommand: String = "-" + command(running: Resource.noteMountStop)
 
   private let isNixOS: Bool
 
@@ -46,8 +48,8 @@ struct MountWatchUnit {
     var service = UnitLines()
     service.add("Type", "exec", origin)
     service.add("RemainAfterExit", "yes", origin)
-    service.add("ExecStart", Self.command(running: Resource.awaitMounts), origin)
-    service.add("ExecStop", "-" + Self.command(running: Resource.noteMountStop), origin)
+    service.add("ExecStart", Self.startCommand, origin)
+    service.add("ExecStop", Self.stopCommand, origin)
     service.add("User", "root", origin)
     service.add("RuntimeDirectory", Self.stem, origin)
     service.add("RuntimeDirectoryPreserve", "yes", origin)
@@ -69,7 +71,6 @@ struct MountWatchUnit {
 
   /// Returns the command line that runs a script, after the definitions that both scripts use.
   private static func command(running script: String) -> String {
-    let lines = (Resource.listMounts + script).split(separator: "\n").filter { !$0.hasPrefix("#") }
-    return UnitQuoting.execLine(["/bin/sh", "-c", lines.joined(separator: "; ")]) + " %n %i.service"
+    UnitQuoting.shellCommand(running: Resource.listMounts + script) + " %n %i.service"
   }
 }

@@ -13,6 +13,8 @@ extension ProfileHelp {
   }
 
   private var sandboxAdvice: String? {
+    // Working out the sandbox generates the service's unit again.
+    guard finding.code.description.hasPrefix("SE") else { return nil }
     guard let sandbox else {
       let key = setting.unitKey ?? "container"
       return finding.code.description == "SE013"

@@ -31,7 +31,7 @@ enum BashWords {
     "sh", "/bin/sh", "/usr/bin/sh", "dash", "/bin/dash", "/usr/bin/dash",
   ]
   private static let launchers: Set<Substring> = ["env", "flock", "ionice", "nice", "nohup", "timeout"]
-  private static let keywords: Set<Substring> = [
+  private static let keywords: Set<String> = [
     "!", "{", "do", "elif", "else", "if", "then", "until", "while",
   ]
   private static let operators: [(word: String, portable: String?)] = [
@@ -51,10 +51,10 @@ enum BashWords {
     return rest[2]
   }
 
-  private static func firstWord(in code: String) -> (word: String, portable: String?)? {
-    for command in code.split(whereSeparator: { ";&|()`\n".contains($0) }) {
-      let words: [Substring] = Array(
-        command.split(whereSeparator: \.isWhitespace).drop(while: keywords.contains))
+  private static func firstWord(in code: [UInt8]) -> (word: String, portable: String?)? {
+    for command in code.split(whereSeparator: endsCommand) {
+      let allWords = command.split(whereSeparator: isWhitespace).map { String(decoding: $0, as: UTF8.self) }
+      let words = Array(allWords.drop(while: keywords.contains))
       // A word alone may be a pattern of `case`.
       guard words.count > 1 else { continue }
       switch words[0] {
@@ -62,47 +62,61 @@ enum BashWords {
       case "source": return ("source", ". FILE")
       case "function": return ("function", "NAME() { …; }")
       case "declare", "disown", "let", "mapfile", "pushd", "readarray", "shopt":
-        return (String(words[0]), nil)
+        return (words[0], nil)
       case "[", "test": if words.contains("==") { return ("==", "=") }
       case "echo":
-        let options: ArraySlice<Substring> = words.dropFirst().prefix {
+        let options = words.dropFirst().prefix {
           ["-n", "-e", "-ne", "-en"].contains($0)
         }
         if options.contains(where: { $0 != "-n" }) { return ("echo -e", "printf") }
       default: break
       }
     }
-    return operators.first { code.contains($0.word) }
+    let starts = code.indices.filter { ["&", "|", "<", ">"].contains(Unicode.Scalar(code[$0])) }
+    return operators.first { entry in starts.contains { code[$0...].starts(with: entry.word.utf8) } }
   }
 
   /// The script without comments, and with `_` for what is quoted, escaped or arithmetic.
-  private static func code(of script: String) -> String {
-    var code: String = ""
-    var rest: Substring = script[...]
+  ///
+  /// A shell's syntax is ASCII, and bytes are much quicker to read than characters.
+  private static func code(of script: String) -> [UInt8] {
+    var code: [UInt8] = []
+    var rest = Array(script.utf8)[...]
     // What ends each open quote or parenthesis, and whether it contains commands.
-    var open: [(end: Character, isCode: Bool)] = []
-    while let letter = rest.popFirst() {
-      let (end, isCode): (Character?, Bool) = (open.last?.end, open.last?.isCode ?? true)
-      var shown: Character = isCode ? letter : "_"
+    var open: [(end: Unicode.Scalar, isCode: Bool)] = []
+    while let letter = rest.popFirst().map(Unicode.Scalar.init) {
+      let (end, isCode) = (open.last?.end, open.last?.isCode ?? true)
+      var shown = isCode ? letter : "_"
       if letter == end {
         open.removeLast()
       } else if end == "'" {
         continue
       } else if letter == "\\" {
         (rest, shown) = (rest.dropFirst(), "_")
-      } else if letter == "$", rest.first == "(" {
+      } else if letter == "$", rest.first == UInt8(ascii: "(") {
         (rest, shown) = (rest.dropFirst(), "(")
-        code.append("$")
-        open.append((")", rest.first != "("))
+        code.append(UInt8(ascii: "$"))
+        open.append((")", rest.first != UInt8(ascii: "(")))
       } else if letter == "(", end != "\"" {
         open.append((")", isCode))
       } else if isCode, letter == "\"" || letter == "'" {
         open.append((letter, false))
-      } else if isCode, letter == "#", code.last?.isWhitespace ?? true {
-        rest = rest.drop { $0 != "\n" }
+      } else if isCode, letter == "#", code.last.map(isWhitespace) ?? true {
+        rest = rest.drop { $0 != UInt8(ascii: "\n") }
       }
-      code.append(shown)
+      code.append(UInt8(shown.value))
     }
     return code
+  }
+
+  private static func isWhitespace(_ byte: UInt8) -> Bool {
+    byte == UInt8(ascii: " ") || (9...13).contains(byte)
+  }
+
+  private static func endsCommand(_ byte: UInt8) -> Bool {
+    switch Unicode.Scalar(byte) {
+    case ";", "&", "|", "(", ")", "`", "\n": true
+    default: false
+    }
   }
 }

@@ -73,7 +73,8 @@ enum UnknownNames {
     case .boundingset:
       return known.contains(name.lowercased()) || name.utf8.allSatisfy { (0x30...0x39).contains($0) }
     case .families:
-      return isOnly && name == "none" || known.contains { $0.lowercased() == name.lowercased() }
+      return isOnly && name == "none" || known.contains(name)
+        || known.contains { $0.lowercased() == name.lowercased() }
     case .namespaces: return (isOnly && ValueReading.boolean(name) != nil) || known.contains(name)
     default: return known.contains(name)
     }
