@@ -35,7 +35,8 @@ public enum DiagnosticRenderer {
   /// - Returns: The text with a line feed at its end; empty in text and GitHub form when nothing was found.
   public static func render(
     _ report: Report, command: String, format: OutputFormat, sources: SourceMap, color: Bool,
-    isFitted: Bool = false, rules: [Rule], version: String? = nil, summary: [(String, Int)] = [],
+    isFitted: Bool = false, rules: @autoclosure () -> [Rule], version: String? = nil,
+    summary: [(String, Int)] = [],
     members: [JSONValue.Member] = [], groupsNodes: Bool = false, failOn: Severity = .error
   ) -> String {
     let findings = sources.uniting(report).sorted
@@ -47,7 +48,7 @@ public enum DiagnosticRenderer {
       let groups = groupsNodes ? SameFindings.groups(of: findings) : findings.map { SameFindings(first: $0) }
       return JSONRenderer(command: command, extra: summary, members: members).render(groups, &reader)
     case .sarif:
-      return SARIFRenderer(rules: rules, findings: findings, version: version).render(
+      return SARIFRenderer(rules: rules(), findings: findings, version: version).render(
         grouped(findings), &reader)
     case .github: return GitHubRenderer.render(grouped(findings), &reader)
     case .junit: return JUnitRenderer(command: command, failOn: failOn).render(grouped(findings), &reader)

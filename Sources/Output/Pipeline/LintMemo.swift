@@ -65,11 +65,11 @@ struct LintMemo: Sendable {
   /// Adds a value with a number in place of each word.
   private static func add(_ value: Substring.UTF8View, without words: [[UInt8]], to text: inout [UInt8]) {
     let bytes = Array(value)
+    var beginsWord = [Bool](repeating: false, count: 256)
+    for word in words { beginsWord[Int(word[0])] = true }
     var index = 0
     while index < bytes.count {
-      let place = words.firstIndex { word in
-        bytes[index] == word[0] && bytes[index...].starts(with: word)
-      }
+      let place = beginsWord[Int(bytes[index])] ? words.firstIndex { bytes[index...].starts(with: $0) } : nil
       if let place {
         text += "\u{1}\(place)\u{1}".utf8
         index += words[place].count

@@ -45,9 +45,10 @@ struct CompanionName {
   private(set) var installedKind: CompanionKind?
 
   init(_ path: String) {
-    var folders: [String] = path.split(separator: "/").map(String.init)
+    var folders: [String] = path.utf8.split(separator: UInt8(ascii: "/")).map { String(Substring($0)) }
     name = folders.popLast() ?? ""
-    var suffix: String = name.contains(".") ? String(name.reversed().prefix { $0 != "." }.reversed()) : ""
+    let parts = name.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
+    var suffix = parts.dropFirst().last.map { String(Substring($0)) } ?? ""
     if suffix == "conf", let type = folders.last.flatMap(Self.type(ofDropIns:)) {
       owner = String(folders.removeLast().dropLast(2))
       suffix = type

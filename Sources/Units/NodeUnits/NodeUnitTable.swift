@@ -120,14 +120,19 @@ private struct UnitRows {
   /// The node's other unit files that these dependencies name.
   private func named(by keys: [String], in unit: UnitFile) -> [String] {
     let values: [String] = keys.flatMap { unit.values($0, in: "Unit") }
-    let words: [Substring] = values.flatMap { $0.split(separator: " ") }
+    let words: [Substring] = values.flatMap {
+      $0.utf8.split(separator: UInt8(ascii: " ")).map(Substring.init)
+    }
     return Set(words.compactMap { files[String($0)] }).subtracting([unit.name]).sorted()
   }
 
   private func seconds(_ key: String, in unit: UnitFile) -> Int {
-    let directives = unit.directives(in: "Service") + unit.directives(in: NodeUnits.installerSection)
-    guard let value = directives.last(where: { $0.key == key || $0.key == "TimeoutSec" })?.value
-    else { return Self.standardTimeout }
+    func lastValue(in section: String) -> String? {
+      unit.directives(in: section).last { $0.key == key || $0.key == "TimeoutSec" }?.value
+    }
+    guard let value = lastValue(in: NodeUnits.installerSection) ?? lastValue(in: "Service") else {
+      return Self.standardTimeout
+    }
     let seconds = Int(value) ?? TimeSpan(value).map { ($0.milliseconds + 999) / 1000 } ?? 0
     // 0 and `infinity` turn the limit off.
     return seconds > 0 ? min(seconds, Conduct.longestWait) : Conduct.longestWait
