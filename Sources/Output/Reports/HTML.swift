@@ -66,8 +66,12 @@ struct HTML {
     guard !path.isEmpty else { return text(words) }
     markup("<a href=\"")
     // Paths have printable ASCII alone. `#` comes before the name of a section.
-    let isPlain = !path.utf8.contains { $0 == UInt8(ascii: "%") || $0 == UInt8(ascii: "?") }
-    text(isPlain ? path : path.replacing("%", with: "%25").replacing("?", with: "%3F"))
+    let isPlain = !path.utf8.contains {
+      $0 == UInt8(ascii: "%") || $0 == UInt8(ascii: "?") || $0 == UInt8(ascii: "\\")
+    }
+    text(
+      isPlain
+        ? path : path.replacing("%", with: "%25").replacing("?", with: "%3F").replacing("\\", with: "%5C"))
     markup("\">")
     text(words)
     markup("</a>")

@@ -79,6 +79,14 @@ import Testing
     #expect(text.contains("id=\"graph\"") && !text.contains("id=\"boot\"") && !text.contains("id=\"disk\""))
   }
 
+  @Test func aBrowserFollowsTheLinkToAnEscapedUnitName() throws {
+    let node = try #require(Fixture(system: .nixos(stateVersion: "25.11")).nodes.first)
+    let path = try #require(ArtifactPath(#"units/nas\x2dmedia.mount"#))
+    let page = NodePage.html(
+      for: node, artifacts: [Artifact(path, kind: .unit, content: .bytes([]), origin: .standard("test"))])
+    #expect(String(decoding: page, as: UTF8.self).contains(#"href="../units/nas%5Cx2dmedia.mount""#))
+  }
+
   @Test(.requires(.python)) func rawWaysAreMarkedAndEscaped() throws {
     var node = try #require(Fixture(system: .nixos(stateVersion: "25.11")).nodes.first)
     node.services[0].rawDirectives = [

@@ -139,24 +139,28 @@ class Debian12(Keys):
 class ShippedUnit(ProbedCase):
     """A service brings the file of its `existing-unit`."""
 
-    def declare_mount(self, path, size):
-        text = f"[Mount]\nWhat=none\nWhere=/srv/media\nType=tmpfs\nOptions=size={size}\n"
-        findings = self.declare({"media": {"existing-unit": "srv-media.mount", "files": {"unit": {"path": path, "text": text}}},
-                                 "app": SLEEPER | {"user": "app", "requires": ["media"], "writes": ["/srv/media"]}}, "0.6.0")
-        self.assertEqual(dict(findings), {})
+    def declare_mount(self, name, directory, size):
+        text = f"[Mount]\nWhat=none\nWhere=/srv/nas-media\nType=tmpfs\nOptions=size={size}\n"
+        return self.declare({"media": {"existing-unit": name, "files": {"unit": {"path": f"{directory}/{name}", "text": text}}},
+                             "app": SLEEPER | {"user": "app", "requires": ["media"], "writes": ["/srv/nas-media"]}}, "0.6.0")
 
     def assert_app_sees(self, size):
-        self.assertEqual(self.on("findmnt --task $(systemctl show -P MainPID app) -no SIZE /srv/media | tail -n 1").strip(), size)
+        self.assertEqual(self.on("findmnt --task $(systemctl show -P MainPID app) -no SIZE /srv/nas-media | tail -n 1").strip(), size)
 
     def test_the_unit_starts_changes_and_ends_with_its_release(self):
-        self.declare_mount("/usr/local/lib/systemd/system/srv-media.mount", "1M")
-        path = re.search(r"give its file `path: (\S+)`", self.lab.deploy("--start-empty", 1))[1]
+        [finding] = self.declare_mount("srv-nas-media.mount", "/usr/local/lib/systemd/system", "1M")["media"]
+        name = finding["help"].removeprefix("rename the file to ")
+        self.assertEqual(dict(self.declare_mount(name, "/usr/local/lib/systemd/system", "1M")), {})
+        directory = re.search(r"give its file `path: (\S+)/[^/]+`", self.lab.deploy("--start-empty", 1))[1]
         for size in "1M", "2M":
-            self.declare_mount(path, size)
+            self.assertEqual(dict(self.declare_mount(name, directory, size)), {})
             self.deploy()
             self.assert_app_sees(size)
+        self.assertIn("Mounted", self.lab.run("imagegen logs media"))
+        self.lab.run("imagegen status --fail-on warning && imagegen restart media --all --yes")
+        self.lab.run("imagegen build --all && cd out/probed/node01 && sha256sum --check --quiet SHA256SUMS")
         self.lab.run("imagegen rollback probed --yes")
         self.assert_app_sees("1M")
         self.declare({"app": SLEEPER})
         self.deploy()
-        self.assertEqual(self.on("findmnt /srv/media; systemctl list-unit-files --no-legend srv-media.mount; true"), "")
+        self.assertEqual(self.on("findmnt /srv/nas-media; systemctl list-unit-files --no-legend 'srv-*'; true"), "")

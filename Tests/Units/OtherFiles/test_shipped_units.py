@@ -75,6 +75,12 @@ class ShippedUnits(FleetCase):
             [error] = self.lint("--all")
             self.assertIn(advice, error["help"])
 
+    def test_a_name_takes_only_the_escapes_of_systemd(self):
+        text = MOUNT.replace("/srv/media", "/srv/nas-media")
+        for name, codes in (r"srv-nas\x2dmedia.mount", []), (r"srv-nas\media.mount", ["PR022"]), (r"srv-nas\x2.mount", ["PR022"]):
+            self.ship("/usr/local/lib/systemd/system/srv-nas\\x2dmedia.mount", text, f"existing-unit: {name}\n")
+            self.assertEqual(self.codes("--all"), codes, name)
+
     def test_a_unit_cannot_be_rendered_on_the_node(self):
         self.ship(UNIT_PATH, MOUNT, EXISTING_UNIT, keep=["Type"])
         self.assertEqual(self.codes("--all"), ["PR045"])

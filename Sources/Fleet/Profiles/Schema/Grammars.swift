@@ -205,6 +205,15 @@ enum Grammar {
       && !hasUnitSuffix(text)
   }
 
+  /// Returns whether a text is a unit's name, in which `systemd-escape` may have written bytes such as `\x2d`.
+  static func isEscapedUnitName(_ text: String) -> Bool {
+    let pieces = text.split(separator: "\\", omittingEmptySubsequences: false)
+    let hasOnlyByteEscapes = pieces.dropFirst().allSatisfy { piece in
+      piece.first == "x" && piece.dropFirst().prefix(2).count(where: "0123456789abcdef".contains) == 2
+    }
+    return hasOnlyByteEscapes && unitName.accepts(pieces.joined(separator: "_"))
+  }
+
   static func hasUnitSuffix(_ text: String) -> Bool {
     [
       "service", "socket", "target", "timer", "mount", "automount", "path", "slice", "scope", "device",

@@ -9,7 +9,7 @@ enum UnitHabits {
     let name = ListOperator.split(key).name
     if name == "writes" { return help(forWritablePath: text) }
     guard let directives = dependencyDirectives[name], Grammar.hasUnitSuffix(text),
-      Grammar.unitName.accepts(text.replacing("\\x", with: ""))
+      Grammar.isEscapedUnitName(text)
     else { return nil }
     let entries = directives.map { "\($0): \(YAMLScalar.text(text))" }.joined(separator: ", ")
     let advice = "write `unit: {Unit: {\(entries)}}` for a unit of the host"
