@@ -200,6 +200,53 @@ class SourcesAndRanges(SiteCase):
         self.assert_refused("FL131", "would close port 2222")
 
 
+class ReferencesToSources(SiteCase):
+    """Node a refers to a port of b, which admits only certain addresses. Both are in the LAN and in the tunnel."""
+
+    def setUp(self):
+        super().setUp()
+        self.write_node(CARD + "addresses: {lan: 10.9.0.11, mesh: 10.21.0.1}")
+        self.write("nodes/b.yaml", "node: b\nnetworkd: false\naddresses: {lan: 10.9.0.12, mesh: 10.21.0.2}\nservices: [cache]")
+        self.write_service("", '{each: cache, port: api, as: "{host}={address}"}')
+
+    def admit(self, sources):
+        self.write("services/cache.yaml", f"service: cache\nexisting-unit: cache\nports: {{api: {{tcp: 11211, from: [{sources}]}}}}")
+
+    def test_the_address_and_the_name_lead_into_a_network_that_is_admitted(self):
+        self.write_fleet(MESH + ', mesh6: {cidr: "fd00:21::/64", managed: false}')
+        self.edit("nodes/a.yaml", "10.21.0.1", '10.21.0.1, mesh6: "fd00:21::1"')
+        self.edit("nodes/b.yaml", "10.21.0.2", '10.21.0.2, mesh6: "fd00:21::2"')
+        for sources, address in (("10.21.0.0/24, 198.51.100.7", "10.21.0.2"), ('"fd00:21::/64"', "fd00:21::2"),
+                                 ("10.21.0.9, 10.9.0.0/24", "10.9.0.12"), ("10.0.0.0/8", "10.9.0.12"), ("peers, 10.21.0.1", "10.9.0.12")):
+            with self.subTest(sources):
+                self.admit(sources)
+                self.assertRegex(self.output("a/units/app.service"), rf"b=\[?{address}")
+                self.assertIn(f"{address} b", self.output("a/files/etc/hosts"))
+
+    def test_a_network_that_is_not_admitted_is_refused_with_one_that_is(self):
+        self.admit("10.21.0.0/24")
+        self.edit("services/app.yaml", "port: api,", "port: api, over: lan,")
+        advice = self.assert_refused("FL020", "closes port api of cache to a in network lan")
+        self.edit("services/app.yaml", "over: lan", re.search("`(over: .*?)`", advice)[1])
+        self.assertIn("b=10.21.0.2", self.output("a/units/app.service"))
+
+    def test_a_router_of_the_site_keeps_the_source_address(self):
+        self.write_fleet("rack1: {cidr: 10.1.0.0/24, gateway: 10.1.0.1, site: dc}, rack2: {cidr: 10.2.0.0/24, gateway: 10.2.0.1, site: dc}")
+        self.write_node("networkd: false\naddresses: {lan: 10.9.0.11, rack1: 10.1.0.11}")
+        self.edit("nodes/b.yaml", "mesh: 10.21.0.2", "rack2: 10.2.0.12")
+        self.admit("10.1.0.0/24")
+        self.assertIn("b=10.2.0.12", self.output("a/units/app.service"))
+
+    def test_the_members_of_a_cluster_meet_in_the_admitted_network(self):
+        self.write_fleet(MESH + "}\ngroups: {cache: {service: cache, voters: [a, b, c]}")
+        self.edit("fleet.yaml", "firewall: true", "firewall: true, mode: bootstrap")
+        self.edit("nodes/a.yaml", "[app]", "[cache]")
+        self.write("nodes/c.yaml", "node: c\nnetworkd: false\naddresses: {lan: 10.9.0.13, mesh: 10.21.0.3}\nservices: [cache]")
+        self.admit("10.21.0.0/24, 198.51.100.7")
+        self.assertIn("10.21.0.2 b", self.output("a/files/etc/hosts"))
+        self.assertNotIn("10.9.0.12", self.type("tar -xOf out/shop/a/bundle/*.tar manifest.json"))
+
+
 class Changes(SiteCase):
     def compare(self, before, after):
         """Returns the ports that `diff` says are opened and closed."""
@@ -283,6 +330,20 @@ class NodesBehindNAT(SiteCase):
         self.edit("nodes/a.yaml", "10.9.0.11", "10.9.0.11, mesh: 10.21.0.1")
         self.edit("nodes/vps.yaml", "203.0.113.20", "203.0.113.20, mesh: 10.21.0.2")
         self.assertIn("a=10.21.0.1:9100", self.output("vps/units/app.service"))
+
+    def test_over_leads_past_the_tunnel_to_the_public_address(self):
+        self.write_fleet("internet: {}, " + MESH)
+        self.edit("nodes/a.yaml", "10.9.0.11", "10.9.0.11, mesh: 10.21.0.1")
+        self.edit("nodes/vps.yaml", "203.0.113.20", "203.0.113.20, mesh: 10.21.0.2")
+        self.edit("services/exporter.yaml", "[clients]", "[198.51.100.7]")
+        self.edit("services/app.yaml", "port: metrics,", "port: metrics, over: internet,")
+        self.assertIn("vps=203.0.113.20:9100", self.output("a/units/app.service"))
+        self.assertIn("203.0.113.20 vps", self.output("a/files/etc/hosts"))
+        self.edit("services/exporter.yaml", "ports: {", "ports: {admin: {tcp: 9101, from: [peers]}, ")
+        self.edit("services/app.yaml", "{each:", '{each: exporter, port: admin, as: "{host}"}, {each:')
+        self.assertIn("{address}", self.assert_refused("FL020", "cannot lead to both"))
+        self.edit("services/app.yaml", '"{host}"', '"{address}"')
+        self.assertIn(" 10.21.0.2 ", self.output("a/units/app.service"))
 
     def test_a_node_in_the_same_network_must_be_among_the_sources(self):
         self.edit("nodes/vps.yaml", "internet: 203.0.113.20", "lan: 10.9.0.20")

@@ -12,7 +12,8 @@ extension Evaluation {
   private func endpoint(for port: Port, on peer: NodeEntry) -> Membership.Endpoint? {
     guard !port.isLoopback, !port.isRange, isAdmittedByFirewall(of: peer, at: port) else { return nil }
     let nameRoute = commonNetwork(with: peer, wanted: peerNetworks[peer.name.value]?.value)
-    guard let network = port.network?.value, network != nameRoute?.network.name.value else {
+    guard let network = requiredNetwork(for: port, on: peer)?.value, network != nameRoute?.network.name.value
+    else {
       return Membership.Endpoint(port: port)
     }
     return commonNetwork(with: peer, wanted: network)?.address.map {
@@ -21,9 +22,10 @@ extension Evaluation {
   }
 
   /// Returns whether a peer's firewall lets this node connect to a port.
-  func isAdmittedByFirewall(of peer: NodeEntry, at port: Port) -> Bool {
+  private func isAdmittedByFirewall(of peer: NodeEntry, at port: Port) -> Bool {
     let scopes = port.scopes.map(\.value)
     guard peer.hasFirewall, !scopes.contains(.clients) else { return true }
+    if let networks = admittedNetworks(for: port, on: peer) { return !networks.isEmpty }
     if entry.addresses.contains(where: { port.hasSource(containing: $0.address.value) }) { return true }
     guard scopes.contains(.peers) else { return false }
     // A firewall admits the networks of its node, or everyone if the node has none.

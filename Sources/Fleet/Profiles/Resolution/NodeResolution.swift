@@ -153,7 +153,7 @@ public struct NodeResolution {
     if node.target.hasApt { node.repositories = repositories() }
     let promised = promises(of: node)
     node.disk?.state = promised
-    nameMembersInUnmanagedNetworks(of: node)
+    nameMembersInRequiredNetworks(of: node)
     node.memberships = memberships()
     report.merge(BackupCheck(node, in: context).report)
     if let backup = ClusterBackup(node, in: networkEvaluation) {
@@ -380,16 +380,20 @@ public struct NodeResolution {
     }
   }
 
-  /// Lets the names of a group's other members lead into the unmanaged network in which their service listens.
-  private mutating func nameMembersInUnmanagedNetworks(of node: Node) {
+  /// Lets the names of a group's other members lead into the unmanaged network in which their service listens, or into
+  /// the network whose addresses it admits.
+  private mutating func nameMembersInRequiredNetworks(of node: Node) {
     for service in node.services where context.group(of: service.name.value) != nil {
-      let boundPorts = service.ports.filter { $0.network != nil }
-      guard boundPorts.allSatisfy(node.isInUnmanagedNetwork), let network = boundPorts.first?.network else {
+      let ports = service.ports.filter { $0.network != nil || !$0.sources.isEmpty }
+      guard !ports.isEmpty, ports.allSatisfy({ $0.network == nil || node.isInUnmanagedNetwork($0) }) else {
         continue
       }
+      let evaluation = networkEvaluation
       for index in context.runners[service.name.value] ?? [] {
-        let member = context.fleet.roster[Int(index)].name.value
-        if member != entry.name.value, peerNetworks[member] == nil { peerNetworks[member] = network }
+        let member = context.fleet.roster[Int(index)]
+        guard member.name.value != entry.name.value, peerNetworks[member.name.value] == nil else { continue }
+        peerNetworks[member.name.value] =
+          ports.compactMap { evaluation.requiredNetwork(for: $0, on: member) }.first
       }
     }
   }

@@ -111,7 +111,7 @@ extension Evaluation {
         at: network.span ?? portNode.span, help: "remove `over`")
       return nil
     }
-    let wanted = network?.value ?? declared.network?.value
+    let wanted = (network ?? requiredNetwork(for: declared, on: peer))?.value
     let shared = commonNetwork(with: peer, wanted: wanted)
     guard let common = shared ?? publicNetwork(of: peer, wanted: wanted) else {
       _ = unreachable(
@@ -122,7 +122,7 @@ extension Evaluation {
         at: form.span ?? portNode.span, help: helpForReaching(peer, wanted: wanted))
       return nil
     }
-    guard isOpen(declared, of: service, to: peer, at: portNode),
+    guard isOpen(declared, of: service, to: peer, over: wanted, at: portNode),
       shared != nil || isOpenToInternet(declared, of: service, on: peer, at: portNode)
     else { return nil }
     if let address = common.address {
@@ -142,9 +142,11 @@ extension Evaluation {
     }
     if needsName, common.network.names.value == .hostsFile {
       namedPeers.insert(peer.name.value)
-      // With `over`, the name must not lead past the tunnel.
-      let required = declared.network ?? (common.network.isManaged ? nil : network)
-      if let bound = required, !name(peer, in: bound, at: form.span ?? portNode.span) { return nil }
+      if let bound = networkOfName(for: declared, on: peer, over: network, through: common.network),
+        !name(peer, in: bound, at: form.span ?? portNode.span)
+      {
+        return nil
+      }
     }
     // A VPN brings its own name servers, and a public name is resolved by those of this node's networks.
     if needsName, common.network.names.value == .dns, common.network.dns.isEmpty, common.network.isManaged,
@@ -162,6 +164,23 @@ extension Evaluation {
     return words
   }
 
+  /// Returns the network into which a peer's name must lead for a reference to its port, or `nil` if any will do.
+  private func networkOfName(
+    for port: Port, on peer: NodeEntry, over chosen: Sourced<Name>?, through network: Network
+  ) -> Sourced<Name>? {
+    if let required = requiredNetwork(for: port, on: peer) { return port.network ?? chosen ?? required }
+    // With `over`, the name must lead neither past a tunnel nor into one.
+    if let chosen {
+      return network.isManaged && commonNetwork(with: peer, wanted: nil)?.network.isManaged != false
+        ? nil : chosen
+    }
+    // Another reference must not turn the name to a public address, where this node is not among the peers.
+    guard !network.isManaged, peer.hasFirewall, !port.isForClients,
+      let publicName = publicNetwork(of: peer, wanted: nil)?.network.name.value, !entry.isIn(publicName)
+    else { return nil }
+    return network.name
+  }
+
   /// A hosts file has one address for a name.
   private mutating func name(_ peer: NodeEntry, in network: Sourced<Name>, at span: Span) -> Bool {
     guard let other = peerNetworks.updateValue(network, forKey: peer.name.value), other.value != network.value
@@ -174,29 +193,19 @@ extension Evaluation {
   }
 
   /// Other nodes reach neither a port on the loopback interface nor one that the firewall closes.
-  mutating func isOpen(_ port: Port, of service: Name, to peer: NodeEntry, at node: YAMLNode) -> Bool {
+  mutating func isOpen(
+    _ port: Port, of service: Name, to peer: NodeEntry, over network: Name?, at node: YAMLNode
+  ) -> Bool {
     guard peer.name.value != entry.name.value else { return true }
     let isClosed = peer.hasFirewall && port.scopes.allSatisfy { $0.value == .local }
-    guard port.isLoopback || isClosed else { return isAmongSources(port, of: service, on: peer, at: node) }
+    guard port.isLoopback || isClosed else {
+      return isAmongSources(port, of: service, on: peer, over: network, at: node)
+    }
     _ = unreachable(
       port.isLoopback
         ? "port \(port.name.value) of \(service) only accepts connections from its own node"
         : "the firewall closes port \(port.name.value) of \(service) to other nodes",
       at: node.span, help: "set `from: [peers]` for this port")
-    return false
-  }
-
-  /// Returns whether a port that admits only certain addresses may admit this node, and reports an error if not.
-  private mutating func isAmongSources(_ port: Port, of service: Name, on peer: NodeEntry, at node: YAMLNode)
-    -> Bool
-  {
-    // The profile does not say which address the peer sees behind NAT or with DHCP.
-    guard !port.sources.isEmpty, entry.automatic.isEmpty,
-      commonNetwork(with: peer, wanted: port.network?.value) != nil, !isAdmittedByFirewall(of: peer, at: port)
-    else { return true }
-    _ = unreachable(
-      "the firewall closes port \(port.name.value) of \(service) to \(entry.name.value)", at: node.span,
-      help: "add `peers` or the address of \(entry.name.value) to the port's `from`")
     return false
   }
 

@@ -70,7 +70,8 @@ struct VoterGroup {
         port.transport == .tcp, ownPort.socket == nil
       else { continue }
       // A node's own name may lead to its loopback interface, so the address comes first.
-      let address = evaluation.commonNetwork(with: peer, wanted: port.network?.value)?.address
+      let network = evaluation.requiredNetwork(for: port, on: peer)?.value
+      let address = evaluation.commonNetwork(with: peer, wanted: network)?.address
       let name = evaluation.context.fleet.fullName(of: peer)
       voter.endpoints.append("\(address?.description ?? name)/\(port.number.value)")
       guard let readiness, readiness.asksOverHTTP(at: ownPort.number.value) else { continue }

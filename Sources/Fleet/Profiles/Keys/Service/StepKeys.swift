@@ -159,7 +159,8 @@ extension ServiceResolution {
     else { return }
     guard evaluation.commonNetwork(with: leader, wanted: port.network?.value) == nil else {
       let service = group.service.value
-      _ = evaluation.isOpen(port, of: service, to: leader, at: node)
+      let network = evaluation.requiredNetwork(for: port, on: leader)?.value
+      _ = evaluation.isOpen(port, of: service, to: leader, over: network, at: node)
       return
     }
     let network = port.network.map { "are not both in network \($0.value)" } ?? "have no common network"
