@@ -216,6 +216,9 @@ dhcp-boot=tag:ipxe,site.ipxe,,{ROUTER}
         self.assertIn(changed, (self.office.path / "publish.log").read_text())
         for words in "publish --all", "boot arm signed --yes", "boot disarm signed", "boot installed signed":
             self.assertNotIn("site's DHCP", self.imagegen(words))
+        said = self.imagegen("publish signed --loader ipxe --dry-run")
+        self.assertIn("DHCP server would need a change", said)
+        self.assertNotIn("site-dnsmasq.conf", said)
         for words in "publish signed --loader ipxe", "boot retire signed", "boot rollback":
             self.assertIn(changed, self.imagegen(words))
         self.assertIn("remove imagegen's lines", self.imagegen(f"publish --all --dhcp proxy --server {SERVER}"))

@@ -1,7 +1,9 @@
 """`--http-port` with the real nginx."""
 
 import json
+import os
 import re
+import time
 import urllib.request
 
 from booting import DISK
@@ -18,9 +20,12 @@ class Ports(SiteCase):
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url) as answer:
             return answer.read().decode()
 
+    def open_ports(self):
+        return sorted(map(int, re.findall(r":(\d+) ", self.office.run("ss --no-header --tcp --listening --numeric"))))
+
     def listening_ports(self):
         with self.nginx():
-            return sorted(map(int, re.findall(r":(\d+) ", self.office.run("ss --no-header --tcp --listening --numeric"))))
+            return self.open_ports()
 
     def manifest_version(self):
         return json.loads((self.office.root / "current/manifest.json").read_text())["version"]
@@ -70,6 +75,23 @@ class Ports(SiteCase):
         self.imagegen("boot arm n1 --yes --http-port 8080")
         self.imagegen("boot rollback 1")
         self.assertEqual(self.listening_ports(), [80, 8080])
+
+    def test_serve_follows_a_new_port_and_its_rollback(self):
+        def await_ports(ports):
+            deadline = time.monotonic() + 60
+            while self.open_ports() != ports and time.monotonic() < deadline:
+                time.sleep(0.05)
+            self.assertEqual(self.open_ports(), ports)
+
+        self.imagegen(f"publish --all --server {SERVER} --http-port 8080")
+        with self.daemon([os.environ["IMAGEGEN"], "serve", "--from", "pxe", "--interface", "card0", "--logs", "served"], "serving"):
+            self.imagegen("publish --all --http-port 9090")
+            await_ports([9090])
+            said = self.imagegen("boot rollback")
+            await_ports([8080])
+            self.assertIn("IMAGEGEN-DISPATCH", self.get(f"http://{SERVER}:8080/current/http/boot.ipxe"))
+        self.assertIn("reload nginx", said)
+        self.assertIn("still ask port 9090", said)
 
     def test_a_unified_image_reports_to_the_port_that_it_was_made_for(self):
         self.use_debian()

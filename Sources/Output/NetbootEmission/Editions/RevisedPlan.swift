@@ -198,7 +198,7 @@ public struct RevisedPlan: Sendable {
   ///
   /// - Returns: The warnings about the settings.
   public mutating func checkSettings(of edition: Edition) throws(CommandFailure) -> [String] {
-    let serverCheck = ServerSettingsCheck(edition: edition, former: former, plan: plan)
+    let serverCheck = ServerSettingsCheck(edition: edition, plan: plan)
     try serverCheck.validate()
     // The root does not know the links of the machines that stay as they are.
     let names: Set<String> = Set(published.map(\.identity))
@@ -221,12 +221,7 @@ public struct RevisedPlan: Sendable {
         status: .findings, message: "cannot discover machines: " + faults.joined(separator: "; "),
         help: "use --discover FIRST-LAST with free addresses, `any` with --dhcp proxy or none, or `none`")
     }
-    if !former.loaders.isEmpty, BootTree.needsRestart(from: former, to: plan) {
-      notes.append(
-        "dnsmasq.conf changes: restart dnsmasq, as SIGHUP does not read it again; imagegen's units do so themselves"
-      )
-    }
-    notes += serverCheck.notes
+    notes += plan.notesForServers(after: former)
     return serverCheck.warnings
   }
 }

@@ -1,10 +1,9 @@
 internal import Diagnostics
 internal import FleetModel
 
-/// Checks that `--server`, `--dhcp`, `--http-port` and `--interface` fit together, and says what a new port means.
+/// Checks that `--server`, `--dhcp`, `--http-port` and `--interface` fit together.
 struct ServerSettingsCheck {
   let edition: Edition
-  let former: BootPlan
   let plan: BootPlan
 
   /// Refuses a setting that cannot work, or that would have no effect.
@@ -49,23 +48,5 @@ struct ServerSettingsCheck {
       problem + "\n  help: to move the web server, use --server \(host) --http-port \(port); "
         + "or serve the PXE directory on both ports"
     ]
-  }
-
-  var notes: [String] {
-    guard !former.loaders.isEmpty else { return [] }
-    var notes: [String] = []
-    if former.isIPv6 != plan.isIPv6 || former.httpPorts != plan.httpPorts {
-      notes.append("nginx.conf changes: reload nginx, or restart `serve`; imagegen's units do so themselves")
-    }
-    if former.httpPort != plan.httpPort {
-      notes.append("machines that wait in the boot image still ask port \(former.httpPort); restart them")
-    }
-    for port in plan.httpPorts.dropFirst() {
-      let machines = Set(plan.formerPorts.filter { $0.port == port }.map(\.user.machine)).sorted()
-      notes.append(
-        "the web server also listens on port \(port) for \(machines.abridged()), "
-          + "until a publication finds them no longer armed, and their unified images renewed")
-    }
-    return notes
   }
 }

@@ -31,7 +31,8 @@ extension LocalRoot {
           status: .findings, message: "\(name) \(problem) generation \(number)",
           help: "run `\(imagegen: .bootList, "--to", name)` to see its generations"))
     }
-    var outcome = RootOutcome(notes: Self.describeChanges(from: served.plan, to: plan))
+    var outcome = RootOutcome(
+      notes: Self.describeChanges(from: served.plan, to: plan) + plan.notesForServers(after: served.plan))
     // An unreadable log must not block the rollback. `publish` reports it after the switch.
     if generation == nil, let reason = try? root.root.loggedReason(forGenerationAfter: number),
       reason.hasPrefix(Self.rollbackReason)

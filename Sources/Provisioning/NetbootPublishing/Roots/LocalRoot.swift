@@ -175,7 +175,7 @@ public struct LocalRoot: RootAccess {
     guard !outcome.report.hasErrors else { return (plan, tree, outcome) }
     outcome.summary = published.count == 1 ? published[0].identity : "\(published.count) nodes"
     outcome.notes = revised.notes
-    describeSiteChanges(from: former, to: plan, in: &outcome)
+    describeSiteChanges(from: former, to: plan, isTrial: edition.isTrial, in: &outcome)
     outcome.waiting = published.compactMap { plan.machine($0.node, in: $0.fleet) }
       .filter { !$0.history.isInstalled && $0.order == nil && !rights.onlyPublishes }.prefix(6).map(
         \.identity)

@@ -4,12 +4,17 @@ internal import NetbootEmission
 extension LocalRoot {
   /// Says what the operator has to change outside the PXE directory, before a new plan can work.
   func describeSiteChanges(
-    from former: PublishedRoot.Served, to plan: BootPlan, in outcome: inout RootOutcome
+    from former: PublishedRoot.Served, to plan: BootPlan, isTrial: Bool = false, in outcome: inout RootOutcome
   ) {
     if plan.hasSiteSettings, !former.plan.hasSiteSettings, !former.isOfThisVersion, !former.isFirstFormat {
       outcome.warnings.append(RootOutcome.newFormatWarning(unreadableUpTo: "0.5.0"))
     }
     let formerLines = SiteDHCPLines(for: former.plan)
+    if isTrial {
+      guard SiteDHCPLines(for: plan) != formerLines else { return }
+      return outcome.notes.append(
+        "the site's DHCP server would need a change, which the publication describes")
+    }
     guard let lines = SiteDHCPLines(for: plan) else {
       if formerLines != nil { outcome.notes.append("remove imagegen's lines from the site's DHCP server") }
       return

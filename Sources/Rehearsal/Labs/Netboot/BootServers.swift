@@ -52,6 +52,12 @@ public struct BootServers: Sendable {
   /// Starts both; they serve when `isReady` says so.
   public func start(in children: inout ChildProcesses) throws(LabError) {
     if root.plan.dhcp != .off { try Self.require() }
+    try startWeb(in: &children)
+    try startNames(in: &children)
+  }
+
+  /// Starts nginx.
+  func startWeb(in children: inout ChildProcesses) throws(LabError) {
     let nginx: String = try Self.find(Self.web, package: "nginx-light")
     let foreign = try LabError.host { () throws(HostError) in try OwnWork.objection(toLoggingIn: logs) }
     if let foreign { throw .input(foreign.message, help: foreign.help) }
@@ -63,7 +69,6 @@ public struct BootServers: Sendable {
     } catch {
       throw .host(error)
     }
-    try startNames(in: &children)
   }
 
   /// Starts dnsmasq.

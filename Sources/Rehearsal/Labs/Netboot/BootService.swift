@@ -1,6 +1,6 @@
-internal import NetbootEmission
 public import BootRoots
 public import Host
+internal import NetbootEmission
 
 /// A network of QEMU's that a lab is on: machines that name the same group meet there.
 public struct LabSegment: Hashable, Sendable {
@@ -55,8 +55,8 @@ public struct BootService: ~Copyable {
   private var servers: BootServers
   private var log: BootLog
   private let names: HostWriter
-  /// Whether dnsmasq was ended so that it reads its configuration again.
-  private var isRestarting = false
+  /// The servers that were ended so that they read their configuration again.
+  private var restartingServers: Set<String> = []
 
   /// The number of the generation that serves.
   public var generation: Int { root.generation }
@@ -150,19 +150,8 @@ public struct BootService: ~Copyable {
   /// What happens next, within this time.
   public mutating func next(milliseconds: Int) throws(LabError) -> Happening {
     if try LabError.host({ () throws(HostError) in try root.update() }) {
-      isRestarting = isRestarting || BootTree.needsRestart(from: log.plan, to: root.plan)
-      let hadNames: Bool = log.plan.dhcp != .off
-      (log.plan, servers.root) = (root.plan, root)
-      guard hadNames else {
-        isRestarting = false
-        try servers.startNames(in: &children)
-        return .generation
-      }
-      guard isRestarting else {
-        children.reload(BootServers.names)
-        return .generation
-      }
-      children.end(BootServers.names)
+      try followNewGeneration()
+      if restartingServers.isEmpty { return .generation }
     }
     switch try next({ children throws(HostError) in try children.next(milliseconds: min(milliseconds, 500)) })
     {
@@ -176,10 +165,14 @@ public struct BootService: ~Copyable {
       try hear(BootServers.web, text)
       if let event = log.event(ofWeb: text) { return .event(event) }
     case .line(let name, let text): return .machine(name: name, line: text)
-    case .ended(BootServers.names, _) where isRestarting:
-      isRestarting = false
-      try servers.startNames(in: &children)
-      return .generation
+    case .ended(let member, _) where restartingServers.contains(member):
+      restartingServers.remove(member)
+      if member == BootServers.web {
+        try servers.startWeb(in: &children)
+      } else {
+        try servers.startNames(in: &children)
+      }
+      if restartingServers.isEmpty { return .generation }
     case .ended(let member, let status):
       if [BootServers.names, BootServers.web].contains(member) {
         throw servers.end(of: member, status: status)
@@ -189,6 +182,21 @@ public struct BootService: ~Copyable {
     case .quiet: break
     }
     return .quiet
+  }
+
+  /// Lets dnsmasq read the machines again, and ends each server whose configuration has changed.
+  private mutating func followNewGeneration() throws(LabError) {
+    let former = log.plan
+    (log.plan, servers.root) = (root.plan, root)
+    if !root.plan.hasSameWebSockets(as: former) { restartingServers.insert(BootServers.web) }
+    if former.dhcp == .off {
+      if !restartingServers.contains(BootServers.names) { try servers.startNames(in: &children) }
+    } else if BootTree.needsRestart(from: former, to: root.plan) {
+      restartingServers.insert(BootServers.names)
+    } else {
+      children.reload(BootServers.names)
+    }
+    for server in restartingServers { children.end(server) }
   }
 
   /// nginx writes its log itself.
