@@ -40,9 +40,12 @@ enum LinkCheck {
       // Without a card it cannot boot from the network either, which is said there.
       !node.links.isEmpty || !node.outputs.contains(.netboot)
     else { return Report() }
+    let problem =
+      node.unmanagedAddresses.isEmpty
+      ? "has no address in any network" : "has addresses only in unmanaged networks, and so none for its card"
     return Report(
       Diagnostic(
-        FleetRules.noAddress, "\(node.name.value) has no address in any network",
+        FleetRules.noAddress, "\(node.name.value) \(problem)",
         at: node.links.first?.name.span ?? node.name.span,
         help:
           "add `addresses`, for example `{lan: 192.168.100.11}`, or `{lan: dhcp}` if a DHCP server gives it",
