@@ -144,7 +144,9 @@ public struct DebianSystem: Sendable {
   }
 
   private var files: [(String, String)] {
-    let address = node.addresses.first.map { "\($0.address.value)" } ?? "127.0.1.1"
+    // The first release is refused if this line contradicts its own entry for the node.
+    let releaseAddress = node.hosts.first { $0.names.contains(node.fullName) }?.address
+    let address = (releaseAddress ?? node.addresses.first?.address).map { "\($0.value)" } ?? "127.0.1.1"
     return [
       ("/etc/hostname", "\(node.hostName.value)\n"),
       (

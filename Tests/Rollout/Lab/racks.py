@@ -323,6 +323,23 @@ class Sites(RackCase):
         self.assertEqual(json.loads((self.lab.project / "result").read_text())["machines"],
                          [{"node": name, "stage": "ready", "result": "installed"} for name in self.nodes])
 
+    def test_the_address_of_a_tunnel_plays_no_part_in_the_installation(self):
+        self.settings["networks"]["mesh"] = {"cidr": "10.21.0.0/24", "managed": False}
+        for number, profile in enumerate(self.profiles.values(), 1):
+            profile["addresses"] = {"mesh": f"10.21.0.{number}"} | profile["addresses"]
+        self.need_a_secret()
+        # This service makes the name of n02 lead into the tunnel.
+        self.profiles["n02"]["services="] = ["member"]
+        (self.lab.profiles / "services/member.yaml").write_text(json.dumps({
+            "service": "member", "program": {"server": {"source": "payloads/server"}}, "command": [{"program": "server"}, "8000"],
+            "ports": {"http": {"tcp": 8000, "from": ["clients"]}, "peer": {"tcp": 7000, "network": "mesh", "from": ["peers"]}},
+            "environment": {"PEERS": {"each": "member", "port": "peer", "as": "{host}", "join": ","}},
+            "health": {"ready": {"http": "http", "host": "localhost"}, "steady": "1s"}}))
+        self.prepare()
+        self.assertNotIn("10.21.", self.install())
+        self.assert_installed("n01", "n02")
+        self.assertEqual(self.lab.run("grep -r -l -F 10.21. pxe/current/ || true"), "")
+
     def test_machines_that_wait_in_the_image_get_their_passphrases(self):
         self.settings["secrets"]["disk"] = {"kind": "password", "per": "node"}
         self.settings["defaults"]["disk"]["encryption"] = {"secret": "disk"}

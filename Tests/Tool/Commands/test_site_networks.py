@@ -83,6 +83,23 @@ class UnmanagedNetworks(SiteCase):
         self.write_node(CARD + "addresses: {mesh: 10.21.0.1, lan: dhcp}")
         self.assertIn("host 10.21.0.1 port 22", self.type("imagegen status shop", status=3))
 
+    def test_the_own_name_leads_into_the_tunnel_only_where_a_service_needs_that(self):
+        for argument, line in (("{listen: web}", "10.9.0.11 a"), ('{address: web, as: "{address}"}', "10.21.0.1 a"),
+                               ('{each: app, port: web, as: "{host}"}', "10.21.0.1 a")):
+            with self.subTest(argument):
+                self.write_service("web: {tcp: 8080, from: [clients]}", argument)
+                self.assertIn(line, self.output("a/files/etc/hosts"))
+        self.write_service("web: {tcp: 8080, from: [clients]}", "{listen: web}", "health: {ready: {http: web}}")
+        self.write_node(CARD + "addresses: {mesh: 10.21.0.1, lan: dhcp}")
+        self.assertNotIn("10.21.0.1", self.output("a/files/etc/[hi]*"))
+
+    def test_a_card_needs_an_address_besides_the_tunnels(self):
+        self.write_service("")
+        self.write_node(CARD + "addresses: {mesh: 10.21.0.1}")
+        self.assertIn("lan: dhcp", self.assert_refused("FL061", "only in unmanaged networks"))
+        self.write_node(CARD + "addresses: {mesh: 10.21.0.1, lan: dhcp}")
+        self.assertEqual(self.findings(), [])
+
     def test_a_managed_address_cannot_stand_beside_links(self):
         self.write_service("")
         self.write_node(f"links: {{lan: {{{CARD.strip()}}}}}\naddresses: {{lan: 10.9.0.11, mesh: 10.21.0.1}}")

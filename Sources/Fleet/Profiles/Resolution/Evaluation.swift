@@ -335,7 +335,13 @@ struct Evaluation {
       _ = unreachable("\(lack(of: entry)) for port \(port.name.value)", at: span)
       return nil
     }
+    keepOwnName(atFirstAddressFor: port)
     return "\(address.address.value.bracketed):\(port.number.value)"
+  }
+
+  /// A program may bind the address that it gets for a port without a network, and its probes ask the node's name.
+  private mutating func keepOwnName(atFirstAddressFor port: Port) {
+    if port.network == nil { namedPeers.insert(entry.name.value) }
   }
 
   /// Where a service listens that is bound to no address: all of those that the node has, or will be given. The kernel
@@ -386,6 +392,7 @@ struct Evaluation {
       words.address = "127.0.0.1"
     } else if let own = entry.addresses.first(where: { network == nil || $0.network == network }) {
       words.address = own.address.value.bracketed
+      if let port { keepOwnName(atFirstAddressFor: port) }
     }
     let (text, missing) = Reference.insert(words, into: form.value)
     guard let missing else { return .text(Sourced(text, node.origin)) }

@@ -426,13 +426,15 @@ public struct NodeResolution {
   /// This node, everyone it is a member with, and whom its services call by name. Not the whole fleet: a hosts file of
   /// all on all would grow with the square of the fleet.
   private func hosts() -> [HostsEntry] {
-    let names = memberships().reduce(into: namedPeers.union([entry.name.value])) { names, membership in
+    let memberships = memberships()
+    let names = memberships.reduce(into: namedPeers.union([entry.name.value])) { names, membership in
       names.formUnion(membership.initialPeers.map(\.node) + [membership.group.leader.value])
       names.formUnion(joined(membership))
     }
     let evaluation = networkEvaluation
     return names.sorted().compactMap { name in
-      let wanted = peerNetworks[name]?.value
+      let isOnlyForProbes = name == entry.name.value && memberships.isEmpty && !namedPeers.contains(name)
+      let wanted = isOnlyForProbes ? firstManagedNetwork : peerNetworks[name]?.value
       guard let peer = context.entry(name),
         let common = evaluation.commonNetwork(with: peer, wanted: wanted)
           ?? (namedPeers.contains(name) ? evaluation.publicNetwork(of: peer, wanted: wanted) : nil),
@@ -441,6 +443,13 @@ public struct NodeResolution {
       let host = peer.host.value
       let full = context.fleet.fullName(of: peer)
       return HostsEntry(address: address, names: full == host ? [host] : [full, host])
+    }
+  }
+
+  /// The network to which the node's name leads unless a service needs another, so that no probe waits for a tunnel.
+  private var firstManagedNetwork: Name? {
+    (entry.addresses.map(\.network) + entry.automatic.map(\.network)).first {
+      context.fleet.networks[$0]?.isManaged == true
     }
   }
 
