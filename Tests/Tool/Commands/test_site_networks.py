@@ -263,6 +263,13 @@ class ReferencesToSources(SiteCase):
         self.assertIn("10.21.0.2 b", self.output("a/files/etc/hosts"))
         self.assertNotIn("10.9.0.12", self.type("tar -xOf out/shop/a/bundle/*.tar manifest.json"))
 
+    def test_a_node_announces_the_address_at_which_the_others_reach_it(self):
+        self.edit("nodes/b.yaml", "[cache]", "[app]")
+        self.write_service("api: {tcp: 2380, from: [10.21.0.0/24, 198.51.100.7]}",
+                           '{address: api, as: "own={address}"}, {each: app, port: api, as: "{address}", join: "+"}')
+        self.assertIn("own=10.21.0.1 10.21.0.1+10.21.0.2", self.output("a/units/app.service").replace('"', ""))
+        self.assertIn("10.21.0.1 a", self.output("a/files/etc/hosts"))
+
 
 class Changes(SiteCase):
     def compare(self, before, after):

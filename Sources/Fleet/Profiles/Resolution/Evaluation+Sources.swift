@@ -15,7 +15,7 @@ extension Evaluation {
   ///
   /// The result is `nil` if the addresses in the port's `from` do not decide that.
   func admittedNetworks(for port: Port, on peer: NodeEntry) -> [Name]? {
-    guard peer.hasFirewall, peer.name.value != entry.name.value, !port.sources.isEmpty,
+    guard peer.hasFirewall, !port.sources.isEmpty,
       !port.scopes.contains(where: { [.peers, .clients].contains($0.value) })
     else { return nil }
     let candidates = port.network.map { [$0.value] } ?? (entry.addresses + peer.addresses).map(\.network)

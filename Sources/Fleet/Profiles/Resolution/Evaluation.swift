@@ -329,19 +329,23 @@ struct Evaluation {
   }
 
   private mutating func ownAddress(of port: Port, at span: Span) -> String? {
-    guard
-      let address = entry.addresses.first(where: { port.network == nil || $0.network == port.network?.value })
-    else {
+    guard let address = chooseOwnAddress(for: port) else {
       _ = unreachable("\(lack(of: entry)) for port \(port.name.value)", at: span)
       return nil
     }
-    keepOwnName(atFirstAddressFor: port)
-    return "\(address.address.value.bracketed):\(port.number.value)"
+    return "\(address.bracketed):\(port.number.value)"
   }
 
-  /// A program may bind the address that it gets for a port without a network, and its probes ask the node's name.
-  private mutating func keepOwnName(atFirstAddressFor port: Port) {
-    if port.network == nil { namedPeers.insert(entry.name.value) }
+  /// Returns the fixed address at which other nodes reach one of the service's ports.
+  ///
+  /// The program may bind it, and a probe of a port without a network asks the node's name, so that name leads there too.
+  mutating func chooseOwnAddress(for port: Port) -> IPAddress? {
+    let network = requiredNetwork(for: port, on: entry)
+    if port.network == nil {
+      namedPeers.insert(entry.name.value)
+      peerNetworks[entry.name.value] = peerNetworks[entry.name.value] ?? network
+    }
+    return entry.addresses.first { network == nil || $0.network == network?.value }?.address.value
   }
 
   /// Where a service listens that is bound to no address: all of those that the node has, or will be given. The kernel
@@ -374,8 +378,7 @@ struct Evaluation {
     guard let place = node["address"], let form = node.text("as") else { return nil }
     checkTypedReferences(in: node["as"] ?? place)
     let port = service.ports.first { $0.name.value.description == word }
-    let network =
-      port == nil ? Name(word).flatMap { context.fleet.networks[$0]?.name.value } : port?.network?.value
+    let network = Name(word).flatMap { context.fleet.networks[$0]?.name.value }
     if port == nil, network == nil {
       let known = service.ports.map(\.name.value.description) + context.fleet.networks.keys.map(\.description)
       return unknown(
@@ -390,9 +393,10 @@ struct Evaluation {
     }
     if port?.isLoopback ?? false {
       words.address = "127.0.0.1"
-    } else if let own = entry.addresses.first(where: { network == nil || $0.network == network }) {
-      words.address = own.address.value.bracketed
-      if let port { keepOwnName(atFirstAddressFor: port) }
+    } else if let port {
+      words.address = chooseOwnAddress(for: port)?.bracketed
+    } else {
+      words.address = network.flatMap(entry.address(in:))?.value.bracketed
     }
     let (text, missing) = Reference.insert(words, into: form.value)
     guard let missing else { return .text(Sourced(text, node.origin)) }

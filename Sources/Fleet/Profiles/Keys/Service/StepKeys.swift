@@ -102,9 +102,7 @@ extension ServiceResolution {
     else { return nil }
     checkLeader(of: group, by: api, at: node["to"] ?? node)
     let body = evaluation.content(bodyNode) ?? .table([], bodyNode.origin)
-    let address = evaluation.entry.addresses.first {
-      raft.network == nil || $0.network == raft.network?.value
-    }
+    let address = evaluation.chooseOwnAddress(for: raft)
     if address == nil {
       let place = (node["address"] ?? node).span
       _ = evaluation.unreachable(
@@ -115,7 +113,7 @@ extension ServiceResolution {
       path: path,
       leaderPort: api.number, leaderURL: leaderURL(of: group, port: api),
       raftAddress: Sourced(
-        "\(address?.address.value.bracketed ?? "0.0.0.0"):\(raft.number.value)", raft.number.origin),
+        "\(address?.bracketed ?? "0.0.0.0"):\(raft.number.value)", raft.number.origin),
       body: body, accepted: statuses(node, "ok", [200, 201]), alreadyMember: statuses(node, "member", [409]),
       retry: retry(node["retry"]), healthTimeout: healthTimeout(node), group: group.name.value)
     step.leaderRecords = node.text("leader-srv")
