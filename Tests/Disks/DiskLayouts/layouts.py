@@ -201,7 +201,7 @@ def unopened(path, mount_script):
 
 # Questions, which change nothing. Whatever else a recorded program is asked for must be among ours.
 QUESTIONS = [["cryptsetup", "isLuks"], ["cryptsetup", "status"], ["btrfs", "subvolume", "show"], ["mdadm", "--detail"],
-             ["swapon", "--show"]]
+             ["mkfs.btrfs", "-V"], ["mkfs.xfs", "-V"], ["swapon", "--show"]]
 
 
 def same(phase, path, report):
