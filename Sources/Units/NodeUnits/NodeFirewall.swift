@@ -97,7 +97,7 @@ public struct NodeFirewall {
       "-+/bin/sh -c \"test -e /run/systemd/generator/\(Self.dropIn) || systemctl daemon-reload\"", standard)
     service.add("ExecReload", "\(Self.program) -f \(Self.path)", origin)
     service.add("ExecStop", "-\(Self.program) delete table inet imagegen", origin)
-    for (key, value) in Self.sandbox { service.add(key, value, standard) }
+    for (key, value) in sandbox { service.add(key, value, standard) }
     var install = UnitLines()
     install.add("WantedBy", "sysinit.target", standard)
     return UnitFile(
@@ -108,8 +108,16 @@ public struct NodeFirewall {
       ])
   }
 
+  /// Before version 255, systemd assembles the /dev of `PrivateDevices=` in /tmp. The unit would fail whenever it starts
+  /// before /tmp is writable, or while that is being emptied.
+  private var sandbox: [(String, String)] {
+    guard node.target.systemdVersion.value < 255 else { return Self.standardSandbox }
+    return Self.standardSandbox.filter { $0.0 != "PrivateDevices" }
+      + [("DevicePolicy", "closed"), ("IPAddressDeny", "any")]
+  }
+
   /// nft reads one file and talks to the kernel.
-  private static let sandbox = [
+  private static let standardSandbox: [(String, String)] = [
     ("CapabilityBoundingSet", "CAP_NET_ADMIN"), ("LockPersonality", "yes"), ("MemoryDenyWriteExecute", "yes"),
     ("NoNewPrivileges", "yes"), ("PrivateDevices", "yes"), ("PrivateMounts", "yes"), ("ProcSubset", "pid"),
     ("ProtectClock", "yes"), ("ProtectControlGroups", "yes"), ("ProtectHome", "yes"),

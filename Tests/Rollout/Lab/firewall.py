@@ -24,6 +24,7 @@ for transport, address, port in (word.split(",") for word in sys.argv[2:]):
         held[-1].listen()
 time.sleep(9999)
 """
+AWAIT_BOOT = "systemctl is-system-running --wait || { systemctl status --failed --lines 20; false; }"
 
 
 def is_open(port, seconds=1):
@@ -99,6 +100,12 @@ class Nftables(HostCase):
             self.try_all_verbs()
             self.assertEqual(self.tables("systemctl start nftables"), ["imagegen", "other"])
 
+    def test_the_firewall_starts_before_tmp_is_ready(self):
+        # It is not ordered after the units that mount and empty /tmp.
+        self.on("systemctl stop imagegen-firewall; mount -t tmpfs -o ro none /tmp")
+        self.addCleanup(self.on, "umount /tmp")
+        self.assertEqual(self.tables("systemctl start imagegen-firewall"), ["imagegen", "own"])
+
     def test_a_boot_loads_both_also_if_the_releases_are_mounted_late(self):
         late = """mv /var/lib/imagegen /srv/late; mkdir /var/lib/imagegen
             echo '/srv/late /var/lib/imagegen none bind,x-systemd.requires=late.service' >>/etc/fstab
@@ -106,7 +113,7 @@ class Nftables(HostCase):
         for change in ("systemctl enable nftables", late):
             self.on(change)
             self.lab.power_cycle("web1")
-            self.assertEqual(self.tables("systemctl is-system-running --wait"), ["imagegen", "own"])
+            self.assertEqual(self.tables(AWAIT_BOOT), ["imagegen", "own"])
             self.try_all_verbs()
         self.on("systemctl disable nftables; sed -i /late/d /etc/fstab; umount -l /var/lib/imagegen; mv -T /srv/late /var/lib/imagegen")
         self.lab.power_cycle("web1")
