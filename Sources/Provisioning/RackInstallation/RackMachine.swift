@@ -78,9 +78,10 @@ struct RackMachine: Sendable {
     return bmc == nil || isOff || entry?.isStarting == true ? nil : .powered
   }
 
-  /// Whether its unknown host key may be that of a boot image which has just restarted, and has not reported yet.
+  /// Whether its unknown host key may be that of a boot image which has just started, and has not reported yet.
   var mayBeRestartingImage: Bool {
-    guard work == .skip(.answering), let seen = found.seen else { return false }
+    guard work == .skip(.answering) else { return false }
+    guard let seen = found.seen else { return entry?.isStarting == true }
     return found.now - max(seen.lastHeard, seen.leftAt ?? 0) <= 600
   }
 

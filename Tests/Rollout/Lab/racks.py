@@ -3,6 +3,7 @@
 import json
 import re
 import signal
+import threading
 
 from lab import ROOT, eventually, figure, offered_command
 from rack_case import INSTALL, RackCase, addresses
@@ -294,6 +295,17 @@ class Interruptions(RackCase):
 
     def test_kill(self):
         self.interrupt_each_step(signal.SIGKILL)
+
+    def test_a_boot_image_whose_first_report_is_late_does_not_count_as_a_system(self):
+        machine = self.machines["n01"]
+        self.prepare()
+        self.reach(machine, "image").signal(signal.SIGINT).end(1)
+        self.reports.signal(signal.SIGSTOP)
+        machine.waits_at = None
+        eventually(lambda: self.answers(machine.address, 22))
+        threading.Timer(3, self.reports.signal, [signal.SIGCONT]).start()
+        self.install()
+        self.assert_installed("n01", "n02")
 
     def test_the_command_can_follow_a_killed_one_at_once(self):
         machine = self.machines["n01"]
