@@ -45,6 +45,8 @@ extension BundleManifest.Unit {
   public static let clusterHealth = "cluster-health-check.service"
   /// The name, up to its `@`, of the template whose instances start a service when its mounts are back.
   public static let mountWatchStem: String = "imagegen-mounts"
+  /// Rolls an unconfirmed release back when its time is up, and then ends.
+  public static let confirmationCountdown: String = "imagegen-unconfirmed.service"
   /// Gives root its password at the console.
   public static let consolePassword = "imagegen-console-password.service"
   /// The unit that loads the node's firewall, and the file that it loads.

@@ -81,7 +81,7 @@ public struct UnitStates: Hashable, Sendable {
         !connections.contains(where: { name.hasPrefix($0) })
       else { continue }
       troubles[name] = Self.trouble(of: unit, recent: recent, isBooting: isBooting)
-      guard name.hasSuffix(".service") else { continue }
+      guard name.hasSuffix(".service"), name != BundleManifest.Unit.confirmationCountdown else { continue }
       if unit["SubState"] == "running" { running.insert(name) }
       guard Self.isAbsent(unit, beside: active) else { continue }
       let hasJob: Bool = unit["ActiveState"] != "inactive" || unit["Job", default: "0"] != "0"

@@ -64,6 +64,13 @@ struct UnitStatesTests {
     #expect(now.troubles(since: states(target, "web.service,\(up)")).isEmpty)
   }
 
+  @Test func `the countdown of an earlier release may end, but must not fail`() {
+    let name = "imagegen-unconfirmed.service"
+    let before = states(target, "\(name),\(up)")
+    #expect(states(target, "\(name),\(down)").troubles(since: before).isEmpty)
+    #expect(states(target, "\(name),ActiveState=failed").troubles(since: before) == [name: .failed])
+  }
+
   @Test func `a unit that was down or unloadable before is not the release's doing`() {
     let before = states(target, "a.service,\(down)", "b.service,LoadState=bad-setting")
     #expect(before.troubles(since: before).isEmpty && before.failing == ["b.service"])

@@ -5,7 +5,7 @@ internal import InstallerCalls
 ///
 /// The unit does its own waiting, because a timer would know neither how long an installation takes nor about a reboot.
 enum ConfirmationUnit {
-  static let name: String = "imagegen-unconfirmed.service"
+  static let name: String = BundleManifest.Unit.confirmationCountdown
   static let path: String = NodePaths.unitDirectory + name
   static let link: String = NodePaths.unitDirectory + "sysinit.target.wants/" + name
 
