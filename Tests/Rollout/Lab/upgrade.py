@@ -2,6 +2,7 @@
 
 import json
 import subprocess
+import sys
 
 import containers
 import etcd
@@ -25,7 +26,8 @@ def programs(commit, *products):
             build = f"""git -C ../.. archive {commit} | tar -x; unset IMAGEGEN_BUILD
                 test -e scripts/compile || exec swift build --configuration release --product {product} {options}
                 scripts/compile; ln -sfn unoptimised/release .build/release"""
-            subprocess.run(["sh", "-ec", build], cwd=sources, check=True)
+            # Shell scripts read the directory from standard output.
+            subprocess.run(["sh", "-ec", build], cwd=sources, check=True, stdout=sys.stderr)
     return sources / ".build/release"
 
 
