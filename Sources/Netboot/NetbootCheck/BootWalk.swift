@@ -1,3 +1,4 @@
+internal import Diagnostics
 public import FleetModel
 
 /// How a machine's firmware boots from the network.

@@ -143,15 +143,6 @@ enum ChainAddress {
 }
 
 extension StringProtocol {
-  /// The pieces between ASCII characters of a kind. The library's own split looks for whole characters, of which `\r\n` is
-  /// one.
-  func pieces(at separator: Unicode.Scalar, omitEmpty: Bool = true) -> [Substring] {
-    let separator = UInt8(ascii: separator)
-    return utf8.split(omittingEmptySubsequences: omitEmpty) { $0 == separator }.map {
-      Substring(self[$0.startIndex..<$0.endIndex])
-    }
-  }
-
   /// Where an ASCII text is first. The library's own search prepares for long texts, and words of scripts are short.
   func range(ofASCII text: String) -> Range<Index>? {
     guard let first = text.utf8.first else { return nil }

@@ -1,3 +1,5 @@
+internal import Diagnostics
+
 /// How a walk through the chain ends.
 public enum ChainEnd: Hashable, Sendable {
   /// A kernel starts with this line and these archives, by their path below the root.

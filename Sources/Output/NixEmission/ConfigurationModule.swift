@@ -105,7 +105,7 @@ struct ConfigurationModule {
   static func package(_ name: String) -> NixExpression {
     // An overlay may define Debian's name.
     let fallback = debianPackageNames[name].map { NixExpression.reference("pkgs", $0) }
-    return .select(.name("pkgs"), name.split(separator: ".").map { .literal(String($0)) }, fallback: fallback)
+    return .select(.name("pkgs"), name.pieces(at: ".").map { .literal(String($0)) }, fallback: fallback)
   }
 
   private var boot: NixSet {

@@ -9,14 +9,17 @@ struct Firewall {
   private static let closingStatement: String = "meta priority set 1a6e:1"
 
   private let node: Node
+  private let access: PortAccess
 
-  init(_ node: Node) { self.node = node }
+  init(_ node: Node) {
+    self.node = node
+    access = PortAccess(node)
+  }
 
   func options(_ report: inout Report) -> NixSet {
     var set = NixSet()
     set.add("enable", to: .boolean(node.hasFirewall.value), node.hasFirewall.origin)
     guard node.hasFirewall.value else { return set }
-    let access = PortAccess(node)
     report.merge(access.report)
     for transport in Port.TransportProtocol.allCases {
       let ports = (access.open[transport] ?? []).sorted { $0.value.first < $1.value.first }
@@ -38,7 +41,6 @@ struct Firewall {
   var closedPorts: NixSet {
     var set: NixSet = NixSet()
     guard node.hasFirewall.value else { return set }
-    let access: PortAccess = PortAccess(node)
     var rules = access.lines
     for transport in Port.TransportProtocol.allCases {
       let ports = access.closed(transport)
@@ -62,7 +64,7 @@ struct Firewall {
     guard node.hasFirewall.value, let origin = node.unmanagedAddresses.first?.address.origin else {
       return set
     }
-    let guards = PortAccess(node).unmanagedAddressGuards
+    let guards = access.unmanagedAddressGuards
     guard !guards.isEmpty else { return set }
     let rules =
       ["type filter hook prerouting priority dstnat - 10; policy accept;", "iifname \"lo\" accept"] + guards

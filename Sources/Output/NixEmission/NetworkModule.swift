@@ -4,8 +4,17 @@ internal import FleetModel
 /// `network.nix`: systemd-networkd's files, names, and the firewall.
 struct NetworkModule {
   private let node: Node
+  private let firewall: Firewall
+  private let closedPorts: NixSet
 
-  init(_ node: Node) { self.node = node }
+  init(_ node: Node) {
+    self.node = node
+    firewall = Firewall(node)
+    closedPorts = firewall.closedPorts
+  }
+
+  /// Whether the file sets the options of closed-ports.nix.
+  var closesPorts: Bool { !closedPorts.isEmpty }
 
   func expression(_ report: inout Report) -> NixExpression {
     checkLinks(&report)
@@ -15,7 +24,7 @@ struct NetworkModule {
     network.add("networks", set: links.networks)
     var module = NixSet()
     module.add("networking", set: networking(&report))
-    module.add("imagegen", "closedPorts", set: Firewall(node).closedPorts, startsGroup: true)
+    module.add("imagegen", "closedPorts", set: closedPorts, startsGroup: true)
     module.add(["systemd", "network"], to: .set(network), node.name.origin, startsGroup: true)
     return .function(.attributes(["lib"], isOpen: true), .set(module))
   }
@@ -23,7 +32,7 @@ struct NetworkModule {
   /// Reports what `expression` does.
   func check(_ report: inout Report) {
     checkLinks(&report)
-    _ = Firewall(node).options(&report)
+    _ = firewall.options(&report)
   }
 
   private func networking(_ report: inout Report) -> NixSet {
@@ -37,8 +46,8 @@ struct NetworkModule {
     set.add("useNetworkd", to: .boolean(true), .standard("nixos.networkd"))
     set.add("useDHCP", strongDefault: .boolean(false), .standard("nixos.networkd"))
     set.add("nftables", "enable", flag: true, .standard("nixos.firewall"))
-    set.add("nftables", "tables", "imagegen-unmanaged", set: Firewall(node).unmanagedAddressTable)
-    set.add("firewall", set: Firewall(node).options(&report), startsGroup: true)
+    set.add("nftables", "tables", "imagegen-unmanaged", set: firewall.unmanagedAddressTable)
+    set.add("firewall", set: firewall.options(&report), startsGroup: true)
     set.add("hosts", set: hosts, startsGroup: true)
     return set
   }

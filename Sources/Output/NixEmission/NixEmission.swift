@@ -35,13 +35,15 @@ public enum NixEmission {
     var services = ServicesModule(
       node, among: fleet.map(shared.words) ?? RosterWords(), units: units, contents: contents, shared: shared,
       &report)
+    let network = NetworkModule(node)
     var modules: [(String, NixExpression)] = [
       ("configuration.nix", ConfigurationModule(node, plan: plan).expression),
       ("hardware.nix", HardwareModule(node, plan: plan).expression),
-      ("network.nix", NetworkModule(node).expression(&report)),
+      ("network.nix", network.expression(&report)),
       ("services.nix", services.expression(&report)),
     ]
-    let selection = ModuleSelection(node: node, plan: plan, hasFirstBootSteps: services.hasSteps)
+    let selection = ModuleSelection(
+      node: node, plan: plan, hasFirstBootSteps: services.hasSteps, closesPorts: network.closesPorts)
     if selection.isNeeded { modules.append((ModuleSelection.fileName, selection.expression)) }
     if let plan { modules.append(("disko.nix", DiskoModule(plan, of: node).expression)) }
     if let own = node.ownDisks?.module {

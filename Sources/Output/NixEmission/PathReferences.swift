@@ -15,6 +15,9 @@ struct PathReferences {
     entries.append((Array(path.utf8), place))
   }
 
+  /// Adds the other's paths. Where both have a path, the one that was here before wins.
+  mutating func add(contentsOf other: PathReferences) { entries += other.entries }
+
   /// A directive's value, its paths replaced.
   func replace(in value: String, of key: String) -> NixExpression {
     if key == "Environment" { return .string(words.parts(of: value)) }

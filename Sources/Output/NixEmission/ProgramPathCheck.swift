@@ -80,7 +80,7 @@ struct ProgramPathCheck {
   }
 
   private static func isCommand(_ key: String) -> Bool {
-    key.utf8.starts(with: "Exec".utf8) && key != "ExecPaths" && key != "ExecSearchPath"
+    key.hasPrefix("Exec") && key != "ExecPaths" && key != "ExecSearchPath"
   }
 }
 

@@ -12,7 +12,8 @@ struct Programs {
   private var linkedDirectories: Set<TargetPath> = []
   private var packages: [(path: [String], value: Sourced<NixExpression>)] = []
   private var byPath: [TargetPath: Package] = [:]
-  private var places: [(unit: String, path: String, place: [NixStringPart])] = []
+  private var allReferences: PathReferences = .init()
+  private var referencesByUnit: [String: PathReferences] = [:]
   private var links: [Name: [Sourced<NixExpression>]] = [:]
   private var trees: Set<String> = []
   private var profile: [Name: [Package]] = [:]
@@ -84,7 +85,8 @@ struct Programs {
     for path in [
       program.path.value.description, program.commandOnNixOS, Program.profilePath(program.executable.value),
     ] {
-      places.append((service.unitFileName, path, place))
+      allReferences.add(path, place)
+      referencesByUnit[service.unitFileName, default: PathReferences()].add(path, place)
     }
   }
 
@@ -100,8 +102,8 @@ struct Programs {
 
   /// A unit's own programs come first: another service may have an executable of the same name.
   func references(in unit: UnitFile) -> PathReferences {
-    var references = PathReferences()
-    for entry in places.filter({ $0.unit == unit.name }) + places { references.add(entry.path, entry.place) }
+    guard var references = referencesByUnit[unit.name] else { return allReferences }
+    references.add(contentsOf: allReferences)
     return references
   }
 
@@ -125,7 +127,7 @@ struct Programs {
     }
     let legacy =
       [NixKey.literal("legacyPackages"), .literal(system)]
-      + nix.attribute.utf8.split(separator: UInt8(ascii: ".")).map { .literal(String(Substring($0))) }
+      + nix.attribute.pieces(at: ".").map { .literal(String($0)) }
     return .select(
       .name("inputs"), [.literal(nix.input), .literal("packages")] + tail,
       fallback: .select(.name("inputs"), [.literal(nix.input)] + legacy, fallback: nil))

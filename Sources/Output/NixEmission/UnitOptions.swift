@@ -118,7 +118,7 @@ struct UnitOptions {
   /// The items of a directive's lines.
   static func words(of directives: [UnitFile.Directive]) -> [Sourced<String>] {
     directives.flatMap { directive in
-      directive.value.split(separator: " ").map { Sourced(String($0), directive.origin) }
+      directive.value.pieces(at: " ").map { Sourced(String($0), directive.origin) }
     }
   }
 

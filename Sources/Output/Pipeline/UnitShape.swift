@@ -7,12 +7,14 @@ internal import SystemdUnits
 struct UnitShape: Hashable, Sendable {
   let units: [UnitFile]
   /// All that counts. Each kind of part ends with a byte of its own, which UTF-8 does not have.
-  private var bytes: [UInt8] = []
-  /// A sum that is much quicker than a real hash, and tells most shapes of one length apart.
-  private var checksum: Int = 0
+  private let key: ByteKey
 
   init(_ units: [UnitFile]) {
-    self.units = units
+    var bytes: [UInt8] = []
+    func add(_ part: String, end: UInt8) {
+      bytes += part.utf8
+      bytes.append(end)
+    }
     for unit in units {
       add(unit.name, end: 0xff)
       for section in unit.sections {
@@ -24,19 +26,13 @@ struct UnitShape: Hashable, Sendable {
         }
       }
     }
-    checksum = bytes.reduce(0) { $0 &* 31 &+ Int($1) }
+    self.units = units
+    key = ByteKey(bytes)
   }
 
-  private mutating func add(_ part: String, end: UInt8) {
-    bytes += part.utf8
-    bytes.append(end)
-  }
+  func hash(into hasher: inout Hasher) { hasher.combine(key) }
 
-  func hash(into hasher: inout Hasher) { hasher.combine(checksum) }
-
-  static func == (left: UnitShape, right: UnitShape) -> Bool {
-    left.checksum == right.checksum && left.bytes == right.bytes
-  }
+  static func == (left: UnitShape, right: UnitShape) -> Bool { left.key == right.key }
 
   /// For each profile line of these units, that of an equal shape; `nil` unless every line has exactly one.
   func lines(in other: UnitShape) -> [Span: Span]? {

@@ -27,9 +27,11 @@ struct ArtifactDirectory {
         continue
       }
       guard depth < StageWriter.maximumDepth else { throw .tooDeep(path: path) }
-      let prefix = path.utf8[...slash]
-      let contents = rest.prefix { $0.path.description.utf8.starts(with: prefix) }
-      let subdirectory = ArtifactDirectory(artifacts: contents, prefixLength: prefix.count, depth: depth + 1)
+      // All paths here have the same first `prefixLength` bytes.
+      let name = path.utf8[start...slash]
+      let contents = rest.prefix { $0.path.description.utf8.dropFirst(prefixLength).starts(with: name) }
+      let subdirectory = ArtifactDirectory(
+        artifacts: contents, prefixLength: prefixLength + name.count, depth: depth + 1)
       entries.append((String(path[start..<slash]), .directory(subdirectory)))
       rest = rest.dropFirst(contents.count)
     }

@@ -4,6 +4,16 @@ import FleetModel
 struct NodePageRows {
   let node: Node
   let units: [NodePage.Unit]
+  /// The ports of all services, in order, each with those who can connect to it.
+  private let servicePorts: [(service: Name, port: Port, reach: PortReach)]
+
+  init(node: Node, units: [NodePage.Unit]) {
+    self.node = node
+    self.units = units
+    servicePorts = node.services.flatMap { service in
+      service.ports.map { (service.name.value, $0, PortReach(of: $0, on: node)) }
+    }
+  }
 
   /// The node in a few lines.
   var overview: [[HTML.Cell]] {
@@ -16,8 +26,7 @@ struct NodePageRows {
     let addresses =
       node.allAddresses.map { "\($0.address.value) (\($0.network.name.value))" }
       + node.links.flatMap(automatic)
-    let ports = node.services.flatMap(\.ports)
-    let open = ports.count { PortReach(of: $0, on: node).includesOtherMachines }
+    let open = servicePorts.count(where: \.reach.includesOtherMachines)
     let worst = units.filter { $0.exposure != nil && !runsPodman($0.name) }.max {
       ($0.exposure ?? 0) < ($1.exposure ?? 0)
     }
@@ -30,7 +39,7 @@ struct NodePageRows {
       ("Addresses", addresses.joined(separator: ", ")),
       ("Disk", node.disk.map { "\($0.first.designation), \($0.size.value)" } ?? ""),
       ("Services", "\(node.services.count), in \(units.count) unit\(units.count == 1 ? "" : "s")"),
-      ("Ports", ports.isEmpty ? "" : "\(ports.count) (\(open) of them open to other machines)"),
+      ("Ports", servicePorts.isEmpty ? "" : "\(servicePorts.count) (\(open) of them open to other machines)"),
       ("Most exposed", worst.map { "\($0.name) (\(Self.score($0.exposure ?? 0)) of 10)" } ?? ""),
       ("Secrets", "\(node.deliveries.count) (this page shows only their names)"),
     ]
@@ -114,17 +123,14 @@ struct NodePageRows {
   }
 
   var ports: [[HTML.Cell]] {
-    node.services.flatMap { service in
-      service.ports.map { port -> [HTML.Cell] in
-        let reach = PortReach(of: port, on: node)
-        return [
-          .code("\(port.transport.rawValue)/\(port.range)"),
-          .words("\(service.name.value) \(port.name.value)"),
-          .words(port.intendedCallers),
-          .words(reach.callers),
-          .words(reach.enforcer),
-        ]
-      }
+    servicePorts.map { service, port, reach in
+      [
+        .code("\(port.transport.rawValue)/\(port.range)"),
+        .words("\(service) \(port.name.value)"),
+        .words(port.intendedCallers),
+        .words(reach.callers),
+        .words(reach.enforcer),
+      ]
     }
   }
 

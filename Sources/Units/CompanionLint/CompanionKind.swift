@@ -45,10 +45,10 @@ struct CompanionName {
   private(set) var installedKind: CompanionKind?
 
   init(_ path: String) {
-    var folders: [String] = path.utf8.split(separator: UInt8(ascii: "/")).map { String(Substring($0)) }
+    var folders: [String] = path.pieces(at: "/").map(String.init)
     name = folders.popLast() ?? ""
-    let parts = name.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
-    var suffix = parts.dropFirst().last.map { String(Substring($0)) } ?? ""
+    let parts = name.pieces(at: ".", omitEmpty: false)
+    var suffix = parts.dropFirst().last.map(String.init) ?? ""
     if suffix == "conf", let type = folders.last.flatMap(Self.type(ofDropIns:)) {
       owner = String(folders.removeLast().dropLast(2))
       suffix = type
@@ -80,7 +80,6 @@ struct CompanionName {
 
   /// Projects call these files `tmpfiles.d/web.conf`, `web.tmpfiles`, `web-tmpfiles.conf` or `debian/tmpfiles`.
   private mutating func takeColumns(in folder: String, suffix: String) {
-    let words: [Substring] = name.split { ".-_".contains($0) }
     let formats: [(CompanionKind, [Substring])] = [
       (.tmpfiles, ["tmpfiles", "tmpfile", "tmpfilesd"]), (.sysusers, ["sysusers", "sysusersd"]),
     ]
@@ -89,13 +88,18 @@ struct CompanionName {
       (kinds, installedKind) = ([kind], kind)
       return
     }
+    let words = Self.words(in: name)
     for (kind, names) in formats {
       let isNamed: Bool =
         suffix == "conf"
-        ? (words + folder.split { ".-_".contains($0) }).contains(where: names.contains)
+        ? (words + Self.words(in: folder)).contains(where: names.contains)
         : words.dropLast(suffix == "d" ? 1 : 0).last.map(names.contains) == true
       if isNamed { kinds.append(kind) }
     }
+  }
+
+  private static func words(in name: String) -> [Substring] {
+    name.utf8.split(whereSeparator: ".-_".utf8.contains).map(Substring.init)
   }
 
   /// The kind that a text confirms. Perl has `.pod` files too, Meson `meson.build` and ld `.link`.

@@ -65,7 +65,8 @@ struct SandboxLines {
   /// Gives the service a capability, and relaxes what would keep it from using that.
   mutating func grant(_ capability: Capability, origin: Origin) {
     // A capability in a private user namespace has no effect on the host (user_namespaces(7)).
-    for key in ["PrivateUsers"] + capability.conflictingDirectives where settings.isOn(key) {
+    for key in ["PrivateUsers"] + capability.conflictingDirectives
+    where values(of: key).last.flatMap(ValueReading.boolean) == true {
       replace(key, with: [Sourced("no", origin)])
     }
     let current = settings

@@ -1,3 +1,5 @@
+internal import Diagnostics
+
 /// System calls of a filter. `SystemCallFilter=` knows groups of them by name, which SystemCallTable.swift lists.
 ///
 /// Sets of calls are bits, one for each call in these groups: a fleet's worth of filters is judged in
@@ -30,7 +32,7 @@ struct SystemCallSet: Hashable, Sendable {
   private mutating func insert(_ number: Int) { bits[number / 64] |= 1 << UInt64(number % 64) }
 
   private static let numbers: [String: Int] = {
-    let names = Set(listed.values.flatMap(words)).filter { $0.first != "@" }.sorted()
+    let names = Set(listed.values.flatMap(\.spaceSeparatedWords)).filter { $0.first != "@" }.sorted()
     return Dictionary(
       names.prefix(512).enumerated().map { ($1, $0) }, uniquingKeysWith: { first, _ in first })
   }()
@@ -39,7 +41,7 @@ struct SystemCallSet: Hashable, Sendable {
 
   private static func resolve(_ list: String) -> SystemCallSet {
     var calls = SystemCallSet()
-    for word in words(of: list) {
+    for word in list.spaceSeparatedWords {
       if word.first == "@" {
         calls.formUnion(resolve(listed[word] ?? ""))
       } else if let number = numbers[word] {
@@ -47,9 +49,5 @@ struct SystemCallSet: Hashable, Sendable {
       }
     }
     return calls
-  }
-
-  private static func words(of list: String) -> [String] {
-    list.split(whereSeparator: { $0 == " " || $0 == "\n" }).map(String.init)
   }
 }

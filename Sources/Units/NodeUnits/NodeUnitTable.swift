@@ -120,9 +120,7 @@ private struct UnitRows {
   /// The node's other unit files that these dependencies name.
   private func named(by keys: [String], in unit: UnitFile) -> [String] {
     let values: [String] = keys.flatMap { unit.values($0, in: "Unit") }
-    let words: [Substring] = values.flatMap {
-      $0.utf8.split(separator: UInt8(ascii: " ")).map(Substring.init)
-    }
+    let words = values.flatMap { $0.pieces(at: " ") }
     return Set(words.compactMap { files[String($0)] }).subtracting([unit.name]).sorted()
   }
 

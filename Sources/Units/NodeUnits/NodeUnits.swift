@@ -101,7 +101,12 @@ extension Service {
 
 extension UnitFile.Directive {
   /// Whether it is a command, a variable or a credential: these name the node, its peers and its packages.
-  public var namesNode: Bool {
-    key.utf8.starts(with: "Exec".utf8) || key == "Environment" || key == "LoadCredential"
+  @inlinable public var namesNode: Bool {
+    // This runs several times for each line of each unit, and the first byte rules out nearly all of them.
+    switch key.utf8.first {
+    case UInt8(ascii: "E"): key.hasPrefix("Exec") || key == "Environment"
+    case UInt8(ascii: "L"): key == "LoadCredential"
+    default: false
+    }
   }
 }

@@ -13,6 +13,7 @@ struct ModuleSelection {
   let node: Node
   let plan: DiskPlan?
   let hasFirstBootSteps: Bool
+  let closesPorts: Bool
 
   var expression: NixExpression {
     let importsAll = mayUseAnyModule
@@ -39,7 +40,7 @@ struct ModuleSelection {
     let mayWaitForKeys = node.hasEncryptedDisks || plan?.pools.isEmpty == false
     return [
       "boot-entries.nix": BootLoaderOptions(node: node, plan: plan).entryPosition != nil,
-      "closed-ports.nix": !Firewall(node).closedPorts.isEmpty,
+      "closed-ports.nix": closesPorts,
       "data-disks.nix": hasDataDisks,
       "deploy-access.nix": node.access.user.value == .root,
       "disk-checks.nix": node.hasDiskLayout,

@@ -40,7 +40,7 @@ public struct ModuleUsage: Sendable {
 
   /// Returns the file names of the paths in a module that has only `imports`.
   private static func imports(in module: String) -> Set<String> {
-    let paths = module.split(whereSeparator: \.isWhitespace).filter { $0.hasPrefix(".") }
-    return Set(paths.compactMap { $0.split(separator: "/").last.map(String.init) })
+    let paths = module.spaceSeparatedWords.filter { $0.hasPrefix(".") }
+    return Set(paths.compactMap { $0.pieces(at: "/").last.map(String.init) })
   }
 }

@@ -183,7 +183,8 @@ struct ServiceModule {
   /// What targets start of a template. NixOS has no place for it in the template: there its WantedBy= would ask for the
   /// template itself.
   private func addInstances(of service: Service, to module: inout NixSet) {
-    guard let unit = units.first(where: { $0.name == service.unitFileName }) else { return }
+    guard !service.instances.isEmpty, let unit = units.first(where: { $0.name == service.unitFileName })
+    else { return }
     let instances: [Sourced<String>] = zip(service.startedUnits, service.instances).map {
       Sourced($0, $1.origin)
     }

@@ -1,6 +1,5 @@
 public import Artifacts
 internal import Diagnostics
-internal import Digests
 internal import FleetModel
 internal import Synchronization
 
@@ -15,7 +14,7 @@ public final class SharedServices: Sendable {
   /// Bounds the memory where every node has units of its own.
   private static let capacity: Int = 1_024
 
-  private let printed: Mutex<[SHA256Digest: Artifact]> = Mutex([:])
+  private let printed: Mutex<[ByteKey: Artifact]> = Mutex([:])
   private let rosters: Mutex<[Name: RosterWords]> = Mutex([:])
 
   public init() {}
@@ -60,10 +59,10 @@ public final class SharedServices: Sendable {
 
   /// - Parameter key: All that the module's text depends on.
   func module(for key: [UInt8], print: () -> Artifact?) -> Artifact? {
-    let digest: SHA256Digest = SHA256.digest(of: key)
-    if let known = printed.withLock({ $0[digest] }) { return known }
+    let moduleKey = ByteKey(key)
+    if let known = printed.withLock({ $0[moduleKey] }) { return known }
     let file: Artifact? = print()
-    printed.withLock { if $0.count < Self.capacity { $0[digest] = file } }
+    printed.withLock { if $0.count < Self.capacity { $0[moduleKey] = file } }
     return file
   }
 }

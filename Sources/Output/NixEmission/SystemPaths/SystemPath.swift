@@ -1,3 +1,4 @@
+internal import Diagnostics
 internal import FleetModel
 
 /// A path at which a service's file works on Debian, but not on NixOS.
@@ -30,7 +31,7 @@ public struct SystemPath: Sendable {
 
   private static let byPrefix: [[Substring]: [SystemPath]] = Dictionary(grouping: all) { prefix(of: $0.path) }
 
-  private static func prefix(of path: String) -> [Substring] { Array(path.split(separator: "/").prefix(2)) }
+  private static func prefix(of path: String) -> [Substring] { Array(path.pieces(at: "/").prefix(2)) }
 
   private static let all: [SystemPath] = [
     (Kind.reserved, reservedPaths), (.generated, generatedPaths), (.unread, unreadPaths),

@@ -102,7 +102,7 @@ enum UnknownNames {
     """.split(whereSeparator: { $0 == " " || $0 == "\n" }).map { "cap_" + $0 })
 
   private static let calls: Set<String> = groups.union(
-    (SystemCallNames.known + " " + laterCalls).split(whereSeparator: \.isWhitespace).map(String.init))
+    (SystemCallNames.known + " " + laterCalls).spaceSeparatedWords)
 
   /// Those that Linux has gained since systemd 252.
   private static let laterCalls: String = """
