@@ -1,3 +1,5 @@
+internal import Diagnostics
+
 /// The directives of `[Service]` that make up a sandbox: systemd.exec(5), "CAPABILITIES",
 /// "SECURITY", "MANDATORY ACCESS CONTROL", "SANDBOXING", "SYSTEM CALL FILTERING", and of
 /// systemd.resource-control(5) what limits networks and devices. As of systemd 252.
@@ -16,7 +18,7 @@ enum SandboxDirectives {
     SELinuxContext SecureBits SmackProcessLabel SocketBindAllow SocketBindDeny SupplementaryGroups
     SystemCallArchitectures SystemCallErrorNumber SystemCallFilter SystemCallLog
     TemporaryFileSystem UMask
-    """.split(whereSeparator: { $0 == " " || $0 == "\n" }).map(String.init)
+    """.spaceSeparatedWords
 
   static let known = Set(names)
 

@@ -1,3 +1,4 @@
+internal import Diagnostics
 import FleetModel
 import SystemdUnits
 
@@ -240,5 +241,5 @@ struct SecuritySettings {
     MAC_OVERRIDE MKNOD NET_ADMIN NET_BIND_SERVICE NET_BROADCAST NET_RAW PERFMON SETFCAP SETGID
     SETPCAP SETUID SYSLOG SYS_ADMIN SYS_BOOT SYS_CHROOT SYS_MODULE SYS_NICE SYS_PACCT SYS_PTRACE
     SYS_RAWIO SYS_RESOURCE SYS_TIME SYS_TTY_CONFIG WAKE_ALARM
-    """.split(whereSeparator: { $0 == " " || $0 == "\n" }).map { "CAP_" + $0 })
+    """.spaceSeparatedWords.map { "CAP_" + $0 })
 }

@@ -1,3 +1,4 @@
+internal import Diagnostics
 internal import Synchronization
 public import SystemdUnits
 
@@ -37,7 +38,7 @@ public final class SystemPackage: Sendable {
   init(name: String, releases: [Int], units: String, facts: String, guess: String? = nil) {
     self.name = name
     self.releases = releases
-    self.units = units.utf8.split { $0 <= 0x20 }.map { String(Substring($0)) }
+    self.units = units.spaceSeparatedWords
     self.guess = guess
     text = facts
   }

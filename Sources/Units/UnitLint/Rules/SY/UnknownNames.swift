@@ -99,7 +99,7 @@ enum UnknownNames {
     mac_override mknod net_admin net_bind_service net_broadcast net_raw perfmon setfcap setgid
     setpcap setuid sys_admin sys_boot sys_chroot sys_module sys_nice sys_pacct sys_ptrace sys_rawio
     sys_resource sys_time sys_tty_config syslog wake_alarm
-    """.split(whereSeparator: { $0 == " " || $0 == "\n" }).map { "cap_" + $0 })
+    """.spaceSeparatedWords.map { "cap_" + $0 })
 
   private static let calls: Set<String> = groups.union(
     (SystemCallNames.known + " " + laterCalls).spaceSeparatedWords)
