@@ -31,13 +31,13 @@ public enum DiagnosticRenderer {
   ///   - version: The program's, for SARIF.
   ///   - members: What else the command has to say, for the JSON document.
   ///   - groupsNodes: Whether JSON has a finding once for all nodes that share it, as the other formats always do.
-  ///   - failOn: The severity from which a finding fails the command, for JUnit.
+  ///   - failOn: The findings that fail the command, for JUnit.
   /// - Returns: The text with a line feed at its end; empty in text and GitHub form when nothing was found.
   public static func render(
     _ report: Report, command: String, format: OutputFormat, sources: SourceMap, color: Bool,
     isFitted: Bool = false, rules: @autoclosure () -> [Rule], version: String? = nil,
     summary: [(String, Int)] = [],
-    members: [JSONValue.Member] = [], groupsNodes: Bool = false, failOn: Severity = .error
+    members: [JSONValue.Member] = [], groupsNodes: Bool = false, failOn: FailureLevel = .error
   ) -> String {
     let findings = sources.uniting(report).sorted
     var reader = SourceReader(sources)

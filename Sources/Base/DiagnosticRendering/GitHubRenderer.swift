@@ -9,7 +9,8 @@ enum GitHubRenderer {
       let place = finding.span.flatMap { sources.place(of: $0) }
       let properties = (location(of: place) + [("title", "\(finding.code) \(finding.name)")])
         .map { "\($0.0)=\(escapedProperty($0.1))" }
-      let message = ([finding.message] + (finding.help.map { ["help: " + $0] } ?? []))
+      let notes = finding.related.map { "note: " + TextRenderer.note(of: $0, &sources) }
+      let message = ([finding.message] + notes + (finding.help.map { ["help: " + $0] } ?? []))
         .map { escaped(HarmlessText.of($0)) }
       text += "::\(command(of: finding.severity)) \(properties.joined(separator: ","))::"
       text += message.joined(separator: "%0A") + "\n"

@@ -4,10 +4,10 @@ import Diagnostics
 /// failures; a report without findings is one case that passed.
 struct JUnitRenderer {
   let command: String
-  let failOn: Severity
+  let failOn: FailureLevel
 
   func render(_ findings: [Diagnostic], _ sources: inout SourceReader) -> String {
-    let failures = findings.count { $0.severity >= failOn }
+    let failures = findings.count(where: failOn.includes)
     let counts = "tests=\"\(max(1, findings.count))\" failures=\"\(failures)\" errors=\"0\""
     let suite = Self.escaped("imagegen \(command)")
     var lines = [
@@ -30,7 +30,7 @@ struct JUnitRenderer {
     let text = ["\(spot): \(finding.message)", finding.help.map { "help: " + $0 }].compactMap { $0 }
       .map(Self.escaped).joined(separator: "\n")
     let body =
-      finding.severity >= failOn
+      failOn.includes(finding)
       ? "<failure message=\"\(Self.escaped(finding.message))\" type=\"\(finding.severity.rawValue)\">\(text)</failure>"
       : "<system-out>\(finding.severity.rawValue): \(text)</system-out>"
     return [

@@ -44,7 +44,7 @@ struct TextRenderer {
       lines += finding.quotation.map { "  \(palette.faint("|")) \(HarmlessText.of($0))" }
       if let unit = unitNote(of: finding, &sources) { lines.append("  \(palette.bold("note:")) \(unit)") }
       for label in finding.related {
-        lines.append("  \(palette.bold("note:")) \(note(of: label, &sources))")
+        lines.append("  \(palette.bold("note:")) \(Self.note(of: label, &sources))")
       }
       if let others = group.others {
         lines.append(fitted("  \(palette.bold("note:")) \(HarmlessText.of(others))"))
@@ -96,7 +96,7 @@ struct TextRenderer {
   }
 
   /// "first used here" becomes "first used at nodes/node01.yaml:7:14".
-  private func note(of label: Label, _ sources: inout SourceReader) -> String {
+  static func note(of label: Label, _ sources: inout SourceReader) -> String {
     let message = HarmlessText.of(label.message)
     guard label.hasOwnLine, let place = sources.place(of: label.span) else { return message }
     let stem = message.hasSuffix(" here") ? String(message.dropLast(5)) : message

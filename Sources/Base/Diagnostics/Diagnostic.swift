@@ -70,6 +70,8 @@ public struct Diagnostic: Error, Hashable, Sendable {
   public var related: [Label] = []
   /// Whether `related` are the steps of a path, as those of a cycle are.
   public var isPath = false
+  /// Whether it reports an ordering cycle of systemd units.
+  public var isOrderingCycle: Bool = false
   /// What to do.
   public var help: String?
   /// What another program said about it, line by line.

@@ -2,10 +2,10 @@ internal import AllRules
 internal import CommandLineKit
 internal import DiagnosticRendering
 internal import Diagnostics
-internal import Labs
+internal import Encodings
 internal import FleetModel
 internal import Host
-internal import Encodings
+internal import Labs
 internal import Pipeline
 internal import Profiles
 internal import SecretStore
@@ -130,7 +130,7 @@ struct Session {
   func write(
     _ report: Report, sources: SourceRegistry, known: [SourceID: [UInt8]] = [:],
     summary: [(String, Int)] = [], members: [JSONValue.Member] = [], as other: OutputFormat? = nil,
-    isFitted: Bool = false, failOn: Severity = .error
+    isFitted: Bool = false, failOn: FailureLevel = .error
   ) throws(CommandFailure) {
     let format = other ?? format
     let map = Self.sources(sources, known: known)

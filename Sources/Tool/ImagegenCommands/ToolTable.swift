@@ -146,8 +146,8 @@ enum ToolTable {
     ])
 
   private static let failOn: OptionSpec = .init(
-    "fail-on", .choice(["note", "warning", "error"]), standard: "error",
-    help: "exit with 1 if a finding has this severity or higher")
+    "fail-on", .choice(FailureLevel.allCases.map(\.rawValue)), standard: "error",
+    help: "exit with 1 if a finding has this severity or higher; cycle means errors and ordering cycles")
 
   private static let withPackage: OptionSpec = .init(
     "with", .many("PACKAGE"),

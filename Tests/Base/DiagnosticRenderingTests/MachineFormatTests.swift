@@ -85,7 +85,7 @@ import Testing
       fixture.render([finding, several, Diagnostic(naming, "nowhere", at: nil)], .github) == """
         ::warning title=GR001 naming::nowhere
         ::error file=nodes/node02.yaml,line=7,col=12,endLine=7,endColumn=26,title=FL031 duplicate-address\
-        ::address 192.168.100.11 is already node01's
+        ::address 192.168.100.11 is already node01's%0Anote: first used at nodes/node01.yaml:7:12
         ::notice file=a%2Cb%3Ac%25.yaml,line=1,endLine=2,title=GR001 naming::100%25 of␊lines%0Ahelp: ::set-env name=x::y
 
         """)

@@ -5,11 +5,6 @@ internal import YAMLSources
 
 /// What `.imagegen.yaml` says to the linter. Read as strictly as profiles are, and reported on alike.
 public struct LintConfiguration: Sendable {
-  /// The severities as the file writes them.
-  public enum Level: String, CaseIterable, Sendable {
-    case note, warning, error
-  }
-
   /// Which severities findings have.
   public enum Severities: String, CaseIterable, Sendable {
     case current, former
@@ -39,8 +34,8 @@ public struct LintConfiguration: Sendable {
   public var ignored: [Sourced<String>] = []
   /// The same for some files.
   public var exceptions: [Exception] = []
-  /// The severity that fails the run.
-  public var failOn: Level?
+  /// The findings that fail the run.
+  public var failOn: FailureLevel?
   /// Where it says `severities: former`.
   public var formerSeverities: Span?
   /// By code.
@@ -89,7 +84,7 @@ public struct LintConfiguration: Sendable {
         Exception(pattern: pattern, rules: entry.value.elements.compactMap { $0.sourced { $0 } })
       }
     }
-    configuration.failOn = lint.text("fail-on").flatMap { Level(rawValue: $0.value) }
+    configuration.failOn = lint.text("fail-on").flatMap { FailureLevel(rawValue: $0.value) }
     configuration.formerSeverities = lint.text("severities").flatMap {
       Severities(rawValue: $0.value) == .former ? $0.span : nil
     }

@@ -24,8 +24,9 @@ enum ProjectSchema {
         "Rules to skip in matching files, or `all`. Patterns are relative to this file's directory.",
         example: "{vendor/**/*.service: [SY]}"),
       Field(
-        "fail-on", .scalar(Grammar.choice(LintConfiguration.Level.self)),
-        "Severity from which lint exits with 1.", default: .described("`error`"), example: "warning"),
+        "fail-on", .scalar(Grammar.choice(FailureLevel.self)),
+        "Severity from which lint exits with 1. `cycle` means errors and ordering cycles. `--fail-on` overrides it.",
+        default: .described("`error`"), example: "warning"),
       Field(
         "severity", .map(key: code, value: .scalar(Grammar.choice(LintConfiguration.Weight.self))),
         "Another severity for a rule, or `off`.", example: "{GR024: error, LC001: off}"),

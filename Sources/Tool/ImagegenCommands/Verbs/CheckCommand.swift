@@ -3,8 +3,8 @@ internal import Building
 internal import CommandLineKit
 internal import DiagnosticRendering
 internal import Diagnostics
-internal import FleetModel
 internal import Encodings
+internal import FleetModel
 internal import Pipeline
 internal import Profiles
 internal import SecretStore
@@ -21,11 +21,11 @@ enum CheckCommand {
     var sources = selection.registry
     report = session.removingAcceptedFindings(from: report, sources: &sources)
     let count = selection.parts.reduce(0) { $0 + $1.nodes.count }
-    let failOn = session.arguments.value("fail-on").flatMap(Severity.init) ?? .error
+    let failOn = session.arguments.value("fail-on").flatMap(FailureLevel.init) ?? .error
     try session.write(
       report, sources: sources, summary: [("nodes", count), ("fleets", selection.parts.count)], failOn: failOn
     )
-    if report.diagnostics.contains(where: { $0.severity >= failOn }) { return .findings }
+    if report.diagnostics.contains(where: failOn.includes) { return .findings }
     let fleets = selection.parts.map { "\($0.context.fleet.name.value) (\($0.nodes.count))" }
     session.tell("checked: " + fleets.joined(separator: ", "))
     return .done

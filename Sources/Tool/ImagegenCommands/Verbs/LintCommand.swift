@@ -90,7 +90,7 @@ extension LintRequest {
     provesFixes = session.format == .json
     selected = try arguments.commaSeparatedValues("select")
     ignored = try arguments.commaSeparatedValues("ignore")
-    if arguments.flag("fail-on") { failOn = arguments.value("fail-on").flatMap(Severity.init) }
+    if arguments.flag("fail-on") { failOn = arguments.value("fail-on").flatMap(FailureLevel.init) }
     baseline = arguments.value("baseline")
     showsSecurity = arguments.flag("security")
     guard let text = arguments.value("systemd-version") else { return }

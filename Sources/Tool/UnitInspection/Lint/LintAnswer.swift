@@ -27,10 +27,10 @@ public struct LintAnswer {
   public internal(set) var report = Report()
   /// The names of the texts that findings point into.
   public let registry: SourceRegistry
-  /// The severity from which a finding fails the run.
-  public internal(set) var failOn: Severity = .error
-  /// Whether a finding is as severe as those that fail the run.
-  public var isFailed: Bool { report.diagnostics.contains { $0.severity >= failOn } }
+  /// The findings that fail the run.
+  public internal(set) var failOn: FailureLevel = .error
+  /// Whether any finding fails the run.
+  public var isFailed: Bool { report.diagnostics.contains(where: failOn.includes) }
 
   init(hosts: [HostUnits], leftOut: [LeftOut] = [], registry: SourceRegistry) {
     self.hosts = hosts

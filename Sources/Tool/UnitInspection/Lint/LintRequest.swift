@@ -21,8 +21,8 @@ public struct LintRequest: Sendable {
   /// Codes or families to report; all where there are none.
   public var selected: [String] = []
   public var ignored: [String] = []
-  /// The severity that fails the run; what the settings say when `nil`.
-  public var failOn: Severity?
+  /// The findings that fail the run; what the settings say when `nil`.
+  public var failOn: FailureLevel?
   public var baseline: String?
   public var systemdVersion: Int?
   /// Whether the exposure of services is computed.

@@ -11,8 +11,8 @@ internal import UnitLint
 struct LintSetup {
   /// What the linter is told.
   private(set) var settings = LintSettings()
-  /// The severity that fails the run.
-  private(set) var failOn = Severity.error
+  /// The findings that fail the run.
+  private(set) var failOn: FailureLevel = .error
   /// What is left out of some files, and where it says so.
   private(set) var exceptions: [LintConfiguration.Exception] = []
   /// The folder that the settings are about; `nil` without settings.
@@ -141,7 +141,7 @@ struct LintSetup {
           LintRunRules.missingFile, "\(path.value) is not a file", at: path.span,
           help: "correct the path, which starts at the directory of these settings, or remove the entry"))
     }
-    if let level = configuration.failOn.flatMap({ Severity(rawValue: $0.rawValue) }) { failOn = level }
+    if let level = configuration.failOn { failOn = level }
     baseline = configuration.baseline.flatMap { name in folder.map { place.shown($0 + "/" + name) } }
   }
 
