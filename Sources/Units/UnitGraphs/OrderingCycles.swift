@@ -2,6 +2,16 @@ import SystemdUnits
 
 /// Units that wait for one another in a ring.
 public struct OrderingCycle: Hashable, Sendable {
+  /// When systemd runs into a cycle.
+  public enum Occasion: Hashable, Sendable {
+    /// The boot, or a person, starts the anchor.
+    case start
+    /// Something other than the boot starts the anchor, such as a login or a request to sleep.
+    case event
+    /// The manager stops all units at the end, after these starts have added theirs to those of the boot.
+    case stop(after: [LaterStart])
+  }
+
   /// The dependencies that close it: each one's later unit is the next one's earlier.
   public let edges: [DependencyEdge]
   /// The units, each before the next, the last before the first.
@@ -11,13 +21,19 @@ public struct OrderingCycle: Hashable, Sendable {
   /// Those whose jobs systemd may delete to break the ring; it takes one of them, at random. Empty
   /// when all are required by the anchor: then the whole start fails.
   public let victims: [Int]
+  public let occasion: Occasion
+
+  init(_ ring: Ring, anchor: Int, victims: [Int], occasion: Occasion = .start) {
+    (edges, units) = (ring.edges, ring.units)
+    (self.anchor, self.victims, self.occasion) = (anchor, victims, occasion)
+  }
 
   /// Whether systemd starts anything at all.
   public var isBreakable: Bool { !victims.isEmpty }
 
   /// The same cycle where it is known better which jobs may go.
   public func with(victims: [Int]) -> OrderingCycle {
-    OrderingCycle(edges: edges, units: units, anchor: anchor, victims: victims)
+    OrderingCycle(Ring(edges), anchor: anchor, victims: victims, occasion: occasion)
   }
 }
 
@@ -29,49 +45,51 @@ extension UnitGraph {
   /// The same, and the rings that no single start runs into today: enabling another unit closes them.
   /// A latent ring's anchor is its first unit.
   public func cyclesByStart() -> (started: [OrderingCycle], latent: [OrderingCycle]) {
-    var search = searchOfAllStarts()
-    search.run()
-    return (search.cycles, search.latent)
+    searchOfAllStarts().findCycles()
   }
+
+  /// Whether any units are ordered in a ring, even if nothing starts them. This is quicker than finding cycles.
+  public var hasRings: Bool { !RingSearch(in: self).unitsInRings.isEmpty }
 
   /// Returns the cycles that own units cause, as if some ordering dependencies were not there.
   func cyclesThroughOwnUnits(without excluded: [DependencyEdge]) -> [OrderingCycle] {
-    var search = searchOfAllStarts()
-    search.remove(excluded)
-    search.isLimitedToOwnUnits = true
-    search.run()
-    return search.cycles
+    searchOfAllStarts().findCycles(without: excluded, limitedToOwnUnits: true).started
   }
 
-  /// Returns whether any own dependency is in a cycle, which is quicker than finding the cycles.
-  func hasCycleThroughOwnUnits(without excluded: [DependencyEdge]) -> Bool {
-    var search = searchOfAllStarts()
-    search.remove(excluded)
-    let members = Set(search.components(from: Array(nodes.indices)).joined())
+  /// Returns whether any own dependency is in a ring, which is quicker than finding the cycles.
+  func hasRingThroughOwnUnits(without excluded: [DependencyEdge]) -> Bool {
+    let members = Set(RingSearch(in: self, without: excluded).unitsInRings)
     return !members.isEmpty
       && edges.contains {
         $0.kind.isOrdering && isOwn($0) && members.contains(Int($0.from)) && members.contains(Int($0.to))
       }
   }
 
-  /// Returns whether the start of one unit also starts all of some others.
-  func starts(_ units: [UnitName], with anchor: UnitName) -> Bool {
-    guard let anchor = node(named: anchor.description) else { return false }
-    var isStarted = [Bool](repeating: false, count: nodes.count)
-    PullIndex(self, alsoPulled: runningElsewhere).mark(from: anchor, in: &isStarted) { $0.pullsIn }
+  /// Returns whether the starts of some units also start all of some others.
+  func starts(_ units: [UnitName], with anchors: [UnitName]) -> Bool {
+    let isStarted = pullsOfRealHost.marks(from: anchors.compactMap { node(named: $0.description) }) {
+      $0.pullsIn
+    }
     return units.allSatisfy { unit in node(named: unit.description).map { isStarted[$0] } ?? false }
   }
 
-  private func searchOfAllStarts() -> CycleSearch {
-    let pulls = PullIndex(self, alsoPulled: runningElsewhere)
-    return search(anchors: startAnchors(pulls), pulls)
+  private func searchOfAllStarts() -> StartSearch {
+    StartSearch(graph: self, pulls: pullsOfRealHost, anchors: startAnchors)
   }
 
   /// The ordering cycles that the start of one unit runs into.
   public func orderingCycles(startedBy unit: Int) -> [OrderingCycle] {
-    var search = search(anchors: [unit], PullIndex(self))
-    search.run()
-    return search.cycles
+    StartSearch(graph: self, pulls: PullIndex(self), anchors: [unit]).findCycles().started
+  }
+
+  /// Who pulls in whom, with what the boot of a real host starts besides.
+  var pullsOfRealHost: PullIndex { PullIndex(self, alsoPulled: runningElsewhere) }
+
+  /// The targets that a boot may start.
+  var bootTargets: [Int] {
+    ["default.target", "graphical.target", "multi-user.target"].compactMap(node(named:)).filter {
+      nodes[$0].canStart
+    }
   }
 
   /// What a boot of a real host starts although no unit at hand asks for it: the targets that mark a point of the boot
@@ -101,7 +119,7 @@ extension UnitGraph {
   }
 
   /// What a login, a device, a call on the bus or a connection starts, in a transaction of its own.
-  private static let onDemand: Set = [
+  static let onDemand: Set<String> = [
     "autovt", "graphical-session", "graphical-session-pre", "systemd-backlight", "systemd-coredump",
     "systemd-hostnamed", "systemd-importd", "systemd-localed", "systemd-machined", "systemd-portabled",
     "systemd-rfkill", "systemd-timedated", "user", "user-runtime-dir", "xdg-desktop-autostart",
@@ -114,7 +132,7 @@ extension UnitGraph {
   ]
 
   /// Whether a unit of systemd belongs to the end of a boot, to a sleep or to a boot of another kind.
-  private static func isOfOtherBoots(_ name: UnitName) -> Bool {
+  static func isOfOtherBoots(_ name: UnitName) -> Bool {
     let words = [
       "shutdown", "umount", "final", "reboot", "poweroff", "halt", "kexec", "exit", "rescue", "emergency",
       "initrd",
@@ -125,19 +143,9 @@ extension UnitGraph {
     return words.contains { prefix.utf8.contains(run: $0.utf8) } || name.type == .mount || name.type == .slice
   }
 
-  private func search(anchors: [Int], _ pulls: PullIndex) -> CycleSearch {
-    var isIncluded = [Bool](repeating: false, count: nodes.count)
-    for anchor in anchors { pulls.mark(from: anchor, in: &isIncluded) { $0.pullsIn } }
-    let order = OrderIndex(self, isIncluded: isIncluded)
-    return CycleSearch(graph: self, order: order, pulls: pulls, anchors: anchors)
-  }
-
   /// What may be started: the boot's target first, then the set's targets, then its other units.
-  private func startAnchors(_ pulls: PullIndex) -> [Int] {
-    var anchors: [Int] = []
-    for name in ["default.target", "graphical.target", "multi-user.target"] {
-      if let node = node(named: name), nodes[node].canStart { anchors.append(node) }
-    }
+  private var startAnchors: [Int] {
+    var anchors = bootTargets
     let templatesInUse = Set(nodes.compactMap { $0.name.isInstance ? $0.unit : nil })
     let own = nodes.indices.filter { index in
       guard let unit = nodes[index].unit, nodes[index].canStart else { return false }
@@ -149,176 +157,31 @@ extension UnitGraph {
   }
 }
 
-/// Who pulls in whom or, turned round, who is pulled in by whom.
-struct PullIndex: Sendable {
-  private var starts: [Int32]
-  private var targets: [(node: Int32, kind: DependencyKind)]
-  private let canStart: [Bool]
-
-  private let others: [(from: Int32, to: Int32)]
-
-  /// `others` are wanted as well.
-  init(_ graph: UnitGraph, isTurned: Bool = false, alsoPulled others: [(from: Int32, to: Int32)] = []) {
-    self.others = others
-    var starts = [Int32](repeating: 0, count: graph.nodes.count + 1)
-    for edge in graph.edges where edge.kind.pullsIn {
-      starts[Int(isTurned ? edge.to : edge.from) + 1] += 1
-    }
-    for pair in others { starts[Int(isTurned ? pair.to : pair.from) + 1] += 1 }
-    for index in 1..<max(starts.count, 1) { starts[index] += starts[index - 1] }
-    var next = starts
-    targets = [(Int32, DependencyKind)](repeating: (0, .wants), count: Int(starts.last ?? 0))
-    for edge in graph.edges where edge.kind.pullsIn {
-      let (from, to) = isTurned ? (edge.to, edge.from) : (edge.from, edge.to)
-      targets[Int(next[Int(from)])] = (to, edge.kind)
-      next[Int(from)] += 1
-    }
-    for pair in others {
-      let (from, to) = isTurned ? (pair.to, pair.from) : (pair.from, pair.to)
-      targets[Int(next[Int(from)])] = (to, .wants)
-      next[Int(from)] += 1
-    }
-    self.starts = starts
-    canStart = graph.nodes.map(\.canStart)
-  }
-
-  /// Who is pulled in by whom.
-  func turned(_ graph: UnitGraph) -> PullIndex { PullIndex(graph, isTurned: true, alsoPulled: others) }
-
-  func hasEdge(from node: Int, to other: Int) -> Bool {
-    (Int(starts[node])..<Int(starts[node + 1])).contains { Int(targets[$0].node) == other }
-  }
-
-  /// Marks all that a start of `anchor` brings along over dependencies that `follows` takes.
-  func mark(from anchor: Int, in marks: inout [Bool], follows: (DependencyKind) -> Bool) {
-    guard !marks[anchor] else { return }
-    marks[anchor] = true
-    var open = [anchor]
-    while let node = open.popLast() {
-      for index in Int(starts[node])..<Int(starts[node + 1]) {
-        let (target, kind) = targets[index]
-        guard follows(kind), canStart[Int(target)], !marks[Int(target)] else { continue }
-        marks[Int(target)] = true
-        open.append(Int(target))
-      }
-    }
-  }
-}
-
-private struct CycleSearch {
-  /// More cycles in one knot than anyone reads.
-  static let limit = 32
-  /// Starting points of the search for the shortest cycle in a knot, and the units that all of them
-  /// together may walk through, so that a huge one ends.
-  static let startLimit = 64
-  static let walkLimit = 100_000
+/// Tells which start brings all units of a ring into one transaction.
+private struct StartSearch {
   /// Starts that a ring is tried with, one walk through the graph each.
-  static let anchorLimit = 64
+  static let anchorLimit: Int = 64
 
   let graph: UnitGraph
-  let order: OrderIndex
   let pulls: PullIndex
   let anchors: [Int]
-  var cycles: [OrderingCycle] = []
-  var latent: [OrderingCycle] = []
-  /// Whether only cycles with an own dependency count. Several of them may then share the dependencies of a package.
-  var isLimitedToOwnUnits: Bool = false
-  private var removed = Set<Int64>()
 
-  init(graph: UnitGraph, order: OrderIndex, pulls: PullIndex, anchors: [Int]) {
-    self.graph = graph
-    self.order = order
-    self.pulls = pulls
-    self.anchors = anchors
-  }
-
-  mutating func run() {
-    var roots = Array(graph.nodes.indices)
-    for _ in 0..<Self.limit {
-      let components = self.components(from: roots)
-      if components.isEmpty { return }
-      for component in components { takeShortest(of: component) }
-      roots = components.flatMap { $0 }.sorted()
-    }
-  }
-
-  mutating func remove(_ edges: [DependencyEdge]) { removed.formUnion(edges.map(Self.pair)) }
-
-  func components(from roots: [Int]) -> [[Int]] {
-    let (gone, edges) = (removed, graph.edges)
-    var finder = ComponentFinder(nodeCount: graph.nodes.count, order) { index in
-      !gone.isEmpty && gone.contains(Self.pair(edges[index]))
-    }
-    finder.find(from: roots)
-    let named = finder.components.map { $0.sorted { graph.nodes[$0].name < graph.nodes[$1].name } }
-    return named.sorted { graph.nodes[$0[0]].name < graph.nodes[$1[0]].name }
-  }
-
-  private static func pair(_ edge: DependencyEdge) -> Int64 {
-    Int64(edge.earlier ?? 0) << 32 | Int64(edge.later ?? 0)
-  }
-
-  private mutating func takeShortest(of component: [Int]) {
-    var best: [Int]?
-    let members = Set(component)
-    for start in component.prefix(max(1, min(Self.startLimit, Self.walkLimit / component.count))) {
-      guard let found = shortestCycle(through: start, within: members, shorterThan: best?.count ?? Int.max)
-      else { continue }
-      best = found
-      if found.count == 2 { break }
-    }
-    guard let best else {
-      // No start on a cycle within the limit: nothing more to say of this knot.
-      for node in component { removeAll(from: node) }
-      return
-    }
-    let edges = best.map { graph.edges[$0] }
-    let written = edges.filter { $0.origin.word == "file" }
-    let own = isLimitedToOwnUnits ? graph.ownCauses(among: edges) : []
-    remove([own, written].first { !$0.isEmpty } ?? edges)
-    if isLimitedToOwnUnits, own.isEmpty { return }
-    if let cycle = judge(edges) { cycles.append(cycle) }
-  }
-
-  private mutating func removeAll(from node: Int) {
-    for index in 0..<order.count(from: node) {
-      removed.insert(Self.pair(graph.edges[order.edge(from: node, at: index)]))
-    }
-  }
-
-  /// Breadth first from a unit back to itself; the edges' positions.
-  private func shortestCycle(through start: Int, within members: Set<Int>, shorterThan limit: Int) -> [Int]? {
-    var cameBy: [Int: Int] = [:]
-    var level = [start]
-    var length = 0
-    while !level.isEmpty, length + 1 < limit {
-      length += 1
-      var next: [Int] = []
-      for node in level {
-        for index in 0..<order.count(from: node) {
-          let edge = order.edge(from: node, at: index)
-          let later = order.later(from: node, at: index)
-          guard members.contains(later), cameBy[later] == nil, !removed.contains(Self.pair(graph.edges[edge]))
-          else { continue }
-          cameBy[later] = edge
-          if later == start { return path(to: start, cameBy) }
-          next.append(later)
-        }
+  /// Returns the cycles that a start runs into, and the rings that none does.
+  func findCycles(without excluded: [DependencyEdge] = [], limitedToOwnUnits: Bool = false) -> (
+    started: [OrderingCycle], latent: [OrderingCycle]
+  ) {
+    var isIncluded = [Bool](repeating: false, count: graph.nodes.count)
+    for anchor in anchors { pulls.mark(from: anchor, in: &isIncluded) { $0.pullsIn } }
+    var search = RingSearch(in: graph, among: isIncluded, without: excluded)
+    var (started, latent) = ([OrderingCycle](), [OrderingCycle]())
+    for ring in search.findRings(limitedToOwnUnits: limitedToOwnUnits) {
+      if let cycle = firstStart(of: ring) {
+        started.append(cycle)
+      } else {
+        latent.append(OrderingCycle(ring, anchor: ring.units[0], victims: []))
       }
-      level = next
     }
-    return nil
-  }
-
-  private func path(to start: Int, _ cameBy: [Int: Int]) -> [Int] {
-    var edges: [Int] = []
-    var node = start
-    repeat {
-      guard let edge = cameBy[node] else { break }
-      edges.append(edge)
-      node = Int(graph.edges[edge].earlier ?? 0)
-    } while node != start
-    return edges.reversed()
+    return (started, latent)
   }
 
   /// The starts that bring along the ring's first and second unit, in order of preference.
@@ -331,19 +194,14 @@ private struct CycleSearch {
     return anchors.filter { first[$0] && second[$0] }.prefix(Self.anchorLimit)
   }
 
-  /// Who starts all of them at once, and which of them that start could do without; `nil` when no
-  /// single start does, because then the ring is not closed as yet.
-  private mutating func judge(_ edges: [DependencyEdge]) -> OrderingCycle? {
-    let units = edges.map { Int($0.earlier ?? 0) }
-    for anchor in candidates(for: units) {
-      var started = [Bool](repeating: false, count: graph.nodes.count)
-      pulls.mark(from: anchor, in: &started) { $0.pullsIn }
-      guard units.allSatisfy({ started[$0] }) else { continue }
-      var matters = [Bool](repeating: false, count: graph.nodes.count)
-      pulls.mark(from: anchor, in: &matters) { $0.isMandatory }
-      return OrderingCycle(edges: edges, units: units, anchor: anchor, victims: units.filter { !matters[$0] })
+  /// Returns the cycle of the first start that has all units of a ring, or `nil` if none has.
+  private func firstStart(of ring: Ring) -> OrderingCycle? {
+    for anchor in candidates(for: ring.units) {
+      let started = pulls.marks(from: [anchor]) { $0.pullsIn }
+      guard ring.units.allSatisfy({ started[$0] }) else { continue }
+      let isRequired = pulls.marks(from: [anchor]) { $0.isMandatory }
+      return OrderingCycle(ring, anchor: anchor, victims: ring.units.filter { !isRequired[$0] })
     }
-    latent.append(OrderingCycle(edges: edges, units: units, anchor: units[0], victims: []))
     return nil
   }
 }

@@ -49,12 +49,8 @@ final class LintContext: Sendable {
   let asked: Set<SourceID>?
   /// Answers about the graph.
   let index: GraphIndex
-  /// The rings of the graph, found once for all rules.
-  let cycles: [OrderingCycle]
-  /// Those that no start runs into today.
-  let latentCycles: [OrderingCycle]
-  /// Those that a host has only with other packages, each with the context of its own graph.
-  let packageCycles: [(found: PackageCycle, context: LintContext)]
+  /// The ordering cycles of the graph, found once for all rules.
+  let cycles: CycleSurvey
   /// The folders that services have systemd make, and those above; none when no tree is known.
   let madeFolders: Set<String>
   let hasMounts: Bool
@@ -69,7 +65,11 @@ final class LintContext: Sendable {
   /// Empty where there are more than anyone could look through for each name.
   let ownNames: [UnitType: [String]]
 
-  init(_ graph: UnitGraph, asked: Set<SourceID>?, _ settings: LintSettings, stock: StockKnowledge) {
+  init(
+    _ graph: UnitGraph, asked: Set<SourceID>?, _ settings: LintSettings, stock: StockKnowledge,
+    cycles: CycleSurvey = CycleSurvey()
+  ) {
+    self.cycles = cycles
     set = graph.set
     self.graph = graph
     self.stock = stock
@@ -80,10 +80,6 @@ final class LintContext: Sendable {
     let version = settings.systemdVersion
     isNewer = DirectiveCatalogue.standard.directives.map { $0.since > version }
     isGone = DirectiveCatalogue.standard.directives.map { $0.until.map { $0 < version } ?? false }
-    let found = graph.cyclesByStart()
-    (cycles, latentCycles) = (found.started, found.latent)
-    packageCycles = Self.findPackageCycles(
-      in: graph, besides: found.started, asked: asked, settings: settings, stock: stock)
     madeFolders = settings.files.paths.isEmpty ? [] : ServiceDirectories.all(of: graph.set)
     hasMounts = graph.set.units.contains { $0.name.type == .mount || $0.name.type == .automount }
     var along = Set<String>()

@@ -95,6 +95,13 @@ class AgreementWithSystemd(CycleCase):
         self.assert_cycle(unit("service", *order), "cloud-init and ifupdown")
         self.assert_no_cycle(unit("service", *order, "DefaultDependencies=no"))
 
+    def test_an_early_unit_after_the_lookup_of_users(self):
+        order = ("DefaultDependencies=no", "Wants=network-pre.target", "Before=network-pre.target")
+        files = unit("service", *order, "After=nss-user-lookup.target", target="sysinit.target")
+        self.assert_cycle(files, "cloud-init and sssd-common and ifupdown")
+        self.assert_no_cycle(unit("service", *order, "After=systemd-sysusers.service", target="sysinit.target"), "sssd-common")
+        self.assert_no_cycle(unit("service", "After=nss-user-lookup.target"), "sssd-common")
+
     def test_a_unit_that_only_debian_13_has(self):
         warning = self.assert_cycle(unit("service", "Before=cloud-init-network.service"), "cloud-init")
         self.assertIn("Debian 13", warning["message"])

@@ -170,7 +170,7 @@ import UnitGraphs
     #expect(codes(service(line) + "WantedBy=halt.target reboot.target\n") == found)
   }
 
-  @Test(arguments: [("", []), ("[Install]\nWantedBy=default.target\n", ["GR003 error"])])
+  @Test(arguments: [("", ["GR058 warning"]), ("[Install]\nWantedBy=default.target\n", ["GR003 error"])])
   func `the graphical session starts after a user's timers, unless the login pulls it in`(
     install: String, found: [String]
   ) {

@@ -97,10 +97,12 @@ import UnitGraphs
   }
 
   @Test func `what a path or a timer starts is in no cycle of the boot`() {
-    for late in ["systemd-ask-password-wall.service", "systemd-tmpfiles-clean.service"] {
+    for (late, found) in [
+      ("systemd-ask-password-wall.service", ["GR058 warning"]), ("systemd-tmpfiles-clean.service", []),
+    ] {
       let socket = "[Socket]\nListenStream=/run/a\n[Install]\nWantedBy=sockets.target\n"
       let text = "# a.socket\n[Unit]\nAfter=\(late)\n\(socket)# a.service\n[Service]\nExecStart=/bin/true\n"
-      #expect(codes(text) == [], "\(late)")
+      #expect(codes(text) == found, "\(late)")
     }
   }
 
@@ -274,10 +276,11 @@ import UnitGraphs
   }
 
   @Test(arguments: [
-    ("user-runtime-dir@1000", []), ("user@1000", []), ("systemd-machined", []), ("systemd-backlight@a", []),
+    ("user-runtime-dir@1000", ["GR058 warning"]), ("user@1000", ["GR058 warning"]),
+    ("systemd-machined", ["GR058 warning"]), ("systemd-backlight@a", []),
     ("systemd-logind", ["GR003 error"]),
   ])
-  func `what starts on demand closes no cycle of the boot`(name: String, found: [String]) {
+  func `what starts on demand closes a cycle only at shutdown`(name: String, found: [String]) {
     let socket =
       "[Unit]\nAfter=\(name).service\n[Socket]\nListenStream=80\n[Install]\nWantedBy=sockets.target\n"
     #expect(codes("# a.socket\n" + socket + "# a.service\n" + Self.service) == found)

@@ -42,6 +42,9 @@ struct PackageCandidates {
     var names = SystemPackage.usualNames
     var partlyRead = Set<SystemPackage>()
     for (node, isNamed) in zip(graph.nodes, graph.nodesNamedByOwnUnits) where isNamed {
+      if node.name.type == .target {
+        names.formUnion(SystemPackage.namesByTarget[node.name.description] ?? [])
+      }
       for package in SystemPackage.providers(of: node.name) {
         names.insert(package.name)
         if node.state == .loaded { partlyRead.insert(package) }

@@ -19,24 +19,39 @@ public struct PackageCycleSearch {
   private let stock: StockKnowledge
   /// The causes of the cycles that the graph has by itself. They are reported already.
   private let knownCauses: [DependencyEdge]
+  private let candidates: PackageCandidates
 
-  /// - Parameter knownCycles: The cycles that the graph has without any other package.
-  public init(_ graph: UnitGraph, stock: StockKnowledge, knownCycles: [OrderingCycle]) {
+  /// Returns `nil` if no own unit is in a ring even with all packages at once, which saves trying each combination.
+  ///
+  /// - Parameter knownCauses: The ordering dependencies of the cycles that the graph has without any other package.
+  public init?(_ graph: UnitGraph, stock: StockKnowledge, without knownCauses: [DependencyEdge]) {
     self.graph = graph
     self.stock = stock
-    knownCauses = knownCycles.flatMap { graph.ownCauses(among: $0.edges) }
+    self.knownCauses = knownCauses
+    candidates = PackageCandidates(for: graph, stock: stock)
+    guard !candidates.all.isEmpty,
+      graph.adding(candidates.all, stock: stock).addingDependenciesOnInstances(stock: stock)
+        .hasRingThroughOwnUnits(without: knownCauses)
+    else { return nil }
   }
 
-  /// Returns one cycle for each set of lines that cause any.
+  /// Returns one cycle for each set of lines that cause any at boot, or when an own unit starts.
   public func findCycles() -> [PackageCycle] {
-    let candidates = PackageCandidates(for: graph, stock: stock)
-    // Most units are in no cycle even with all packages at once, which saves trying each combination.
-    guard !candidates.all.isEmpty,
-      graph.adding(candidates.all, stock: stock).hasCycleThroughOwnUnits(without: knownCauses)
-    else { return [] }
+    findCycles(in: graph) { $0.cyclesThroughOwnUnits(without: knownCauses) }
+  }
+
+  /// Returns one cycle for each set of lines that cause any on a running host.
+  public func findLaterCycles() -> [PackageCycle] {
+    findCycles(in: graph.addingDependenciesOnInstances(stock: stock)) {
+      LaterCycleSearch($0, stock: stock).findCycles(without: knownCauses)
+    }
+  }
+
+  private func findCycles(in graph: UnitGraph, using search: (UnitGraph) -> [OrderingCycle]) -> [PackageCycle]
+  {
     var found: [PackageCycle] = []
     var indexByCause: [DependencyEdge: Int] = [:]
-    for cycle in candidates.combinations.flatMap(findCycles(with:)) {
+    for cycle in candidates.combinations.flatMap({ findCycles(in: graph, with: $0, using: search) }) {
       let causes = cycle.graph.ownCauses(among: cycle.cycle.edges)
       if let index = causes.lazy.compactMap({ indexByCause[$0] }).first {
         found[index].addAlternative(cycle.packages)
@@ -48,11 +63,14 @@ public struct PackageCycleSearch {
     return found
   }
 
-  private func findCycles(with combination: PackageCandidates.Combination) -> [PackageCycle] {
+  private func findCycles(
+    in graph: UnitGraph, with combination: PackageCandidates.Combination,
+    using search: (UnitGraph) -> [OrderingCycle]
+  ) -> [PackageCycle] {
     var extended = graph.adding(combination.packages, stock: stock)
     extended.disableAlternatives(to: combination.packages)
-    return extended.cyclesThroughOwnUnits(without: knownCauses).compactMap { cycle in
-      let packages = requiredPackages(for: cycle, in: extended, among: combination.packages)
+    return search(extended).compactMap { cycle in
+      let packages = requiredPackages(for: cycle, in: extended, extending: graph, among: combination.packages)
       guard !packages.isEmpty else { return nil }
       return PackageCycle(cycle: cycle, graph: extended, release: combination.release, packages: packages)
     }
@@ -60,17 +78,20 @@ public struct PackageCycleSearch {
 
   /// Returns the packages that have a unit in a cycle, and those that are needed to start all of its units.
   private func requiredPackages(
-    for cycle: OrderingCycle, in extended: UnitGraph, among packages: [SystemPackage]
+    for cycle: OrderingCycle, in extended: UnitGraph, extending graph: UnitGraph,
+    among packages: [SystemPackage]
   ) -> [SystemPackage] {
     let units = cycle.units.map { extended.nodes[$0] }
-    let anchor = extended.nodes[cycle.anchor].name
+    var anchors = [cycle.anchor]
+    if case .stop(let starts) = cycle.occasion { anchors = extended.bootTargets + starts.map(\.unit) }
     let providers = packages.filter { package in
       units.contains { $0.state == .stock && package.provides($0.name) }
     }
     var required = Set(providers.map(\.name))
     let select = { (names: Set<String>) in packages.filter { names.contains($0.name) } }
     let isEnough = { (names: Set<String>) in
-      graph.adding(select(names), stock: stock).starts(units.map(\.name), with: anchor)
+      graph.adding(select(names), stock: stock).starts(
+        units.map(\.name), with: anchors.map { extended.nodes[$0].name })
     }
     if !isEnough(required) {
       let others = packages.filter { !$0.isUnknown }.map(\.name)

@@ -725,5 +725,71 @@ extension SystemPackage {
         W=zfs-volume-wait.service a=zfs-volume-wait.service zfs.target W=zfs-import.target
         W=zfs-load-module.service W=zfs-mount.service W=zfs-share.service W=zfs-volumes.target
         """#),
+    SystemPackage(
+      name: "sssd-common", releases: [12],
+      units: """
+        sssd-autofs.service sssd-autofs.socket sssd-nss.service sssd-nss.socket sssd-pam-priv.socket
+        sssd-pam.service sssd-pam.socket sssd-ssh.service sssd-ssh.socket sssd-sudo.service
+        sssd-sudo.socket sssd.service
+        """,
+      facts: #"""
+        multi-user.target W=sssd.service sssd-autofs.service B=sssd.service a=sssd.service
+        sssd-autofs.socket B=sssd.service C=shutdown.target D=no a=sssd.service sssd-nss.service
+        B=sssd.service a=sssd.service sssd-nss.socket B=sssd.service C=shutdown.target D=no a=sssd.service
+        b=sssd-autofs.socket b=sssd-pac.socket b=sssd-pam.socket b=sssd-ssh.socket b=sssd-sudo.socket
+        sssd-pam-priv.socket B=sssd-pam.socket B=sssd.service C=shutdown.target D=no a=sssd.service
+        u=sssd-pam.service sssd-pam.service B=sssd.service a=sssd.service sssd-pam.socket
+        B=sssd-pam-priv.socket B=sssd.service C=shutdown.target D=no a=sssd.service sssd-ssh.service
+        B=sssd.service a=sssd.service sssd-ssh.socket B=sssd.service C=shutdown.target D=no a=sssd.service
+        sssd-sudo.service B=sssd.service a=sssd.service sssd-sudo.socket B=sssd.service C=shutdown.target
+        D=no a=sssd.service sssd.service W=nss-user-lookup.target W=sssd-autofs.socket W=sssd-nss.socket
+        W=sssd-pam-priv.socket W=sssd-pam.socket W=sssd-ssh.socket W=sssd-sudo.socket
+        b=nss-user-lookup.target b=systemd-user-sessions.service
+        """#),
+    SystemPackage(
+      name: "sssd-common", releases: [13],
+      units: """
+        sssd-autofs.service sssd-autofs.socket sssd-nss.service sssd-nss.socket sssd-pam.service
+        sssd-pam.socket sssd-ssh.service sssd-ssh.socket sssd-sudo.service sssd-sudo.socket sssd.service
+        """,
+      facts: #"""
+        multi-user.target W=sssd.service sssd-autofs.service B=sssd.service a=sssd.service
+        sssd-autofs.socket B=sssd.service C=shutdown.target D=no a=sssd.service sssd-nss.service
+        B=sssd.service a=sssd.service sssd-nss.socket B=sssd.service C=shutdown.target D=no a=sssd.service
+        b=sssd-autofs.socket b=sssd-pac.socket b=sssd-pam.socket b=sssd-ssh.socket b=sssd-sudo.socket
+        sssd-pam.service B=sssd.service a=sssd.service sssd-pam.socket B=sssd.service C=shutdown.target
+        D=no a=sssd.service sssd-ssh.service B=sssd.service a=sssd.service sssd-ssh.socket B=sssd.service
+        C=shutdown.target D=no a=sssd.service sssd-sudo.service B=sssd.service a=sssd.service
+        sssd-sudo.socket B=sssd.service C=shutdown.target D=no a=sssd.service sssd.service
+        W=nss-user-lookup.target W=sssd-autofs.socket W=sssd-nss.socket W=sssd-pam.socket W=sssd-ssh.socket
+        W=sssd-sudo.socket b=nss-user-lookup.target b=systemd-user-sessions.service
+        """#),
+    SystemPackage(
+      name: "unbound", releases: [12, 13],
+      units: """
+        unbound-resolvconf.service unbound.service
+        """,
+      facts: #"""
+        multi-user.target W=unbound.service unbound-resolvconf.service P=unbound.service a=unbound.service
+        unbound.service W=nss-lookup.target W=unbound-resolvconf.service a=network.target
+        b=nss-lookup.target
+        """#),
+    SystemPackage(
+      name: "winbind", releases: [12],
+      units: """
+        winbind.service
+        """,
+      facts: #"""
+        multi-user.target W=winbind.service winbind.service a=network.target a=nmbd.service
+        """#),
+    SystemPackage(
+      name: "winbind", releases: [13],
+      units: """
+        winbind.service
+        """,
+      facts: #"""
+        multi-user.target W=winbind.service winbind.service a=network.target a=nmbd.service
+        b=nss-user-lookup.target
+        """#),
   ]
 }

@@ -20,6 +20,11 @@ public final class SystemPackage: Sendable {
   public static let releases: [Int] = [12, 13]
   /// The packages that are assumed even if no unit names them.
   static let usualNames: Set<String> = Set(["cloud-init", "containerd", "docker.io"] + networkManagers)
+  /// The packages that are assumed if a unit names a target, because their daemons delay it.
+  static let namesByTarget: [String: [String]] = [
+    "nss-lookup.target": ["unbound"], "nss-user-lookup.target": ["sssd-common", "winbind"],
+    "rpcbind.target": ["rpcbind"], "time-sync.target": ["chrony"],
+  ]
   /// A host uses at most one package of each group.
   static let exclusiveGroups: [[String]] = [
     networkManagers, ["firewalld", "netfilter-persistent", "nftables", "ufw"],

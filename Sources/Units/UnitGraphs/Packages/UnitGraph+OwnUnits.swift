@@ -16,7 +16,7 @@ extension UnitGraph {
   }
 
   /// Returns the own dependencies of a cycle that its author would change: the written ones, if there are any.
-  func ownCauses(among edges: [DependencyEdge]) -> [DependencyEdge] {
+  public func ownCauses(among edges: [DependencyEdge]) -> [DependencyEdge] {
     let written = edges.filter(isWrittenInOwnUnit)
     return written.isEmpty ? edges.filter(isOwn) : written
   }

@@ -142,6 +142,13 @@ extension RuleFixture {
         "# a.service\n[Unit]\nAfter=b.service\nConflicts=b.service\n[Service]\nExecStart=/bin/true\n"
           + "# b.service\n[Unit]\nAfter=a.service\n[Service]\nExecStart=/bin/true"
       ]),
+    // ordering-cycle-after-boot
+    RuleFixture(
+      "GR058",
+      nearMisses: [
+        "# a.socket\n[Unit]\nAfter=b.service\n[Socket]\nListenStream=80\n# a.service\n[Service]\nExecStart=/bin/true\n"
+          + "# b.service\n[Service]\nType=oneshot\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target"
+      ]),
     // order-without-readiness
     RuleFixture(
       "GR028",

@@ -60,9 +60,14 @@ struct CycleText {
   var effect: String {
     let anchor = context.graph.nodes[cycle.anchor].name
     guard cycle.isBreakable else { return "all of them are required, so starting \(anchor) fails" }
+    return "to start \(anchor), \(skippedStart)"
+  }
+
+  /// Names the units whose start systemd may drop to break the cycle.
+  var skippedStart: String {
     let victims = cycle.victims.sorted { context.graph.nodes[$0].name < context.graph.nodes[$1].name }
     let list = victims.map(describe).joined(separator: ", ")
-    return "to start \(anchor), systemd skips \(victims.count == 1 ? "" : "one of: ")\(list)"
+    return "systemd skips \(victims.count == 1 ? "" : "one of: ")\(list)"
   }
 
   /// A unit that may be left out, and those that fall with it.
@@ -117,7 +122,10 @@ struct CycleText {
     switch edge.origin {
     case .link(let index): return "delete the link \(context.set.links[Int(index)].path)"
     case .install: return "remove \(from) from [Install] in \(to)"
-    default: return "remove \(edge.kind.rawValue)=\(to) from \(from)"
+    default:
+      // The graph gives a template's own name to the instances that it depends on.
+      let written = from.isTemplate && to.instance == from.prefix ? to.template ?? to : to
+      return "remove \(edge.kind.rawValue)=\(written) from \(from)"
     }
   }
 

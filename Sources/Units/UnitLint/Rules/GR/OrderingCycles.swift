@@ -77,7 +77,7 @@ enum OrderingCycleRules {
 
   static let latent = Rule(
     "GR006", "ordering-cycle-latent", .note,
-    finds: "An ordering cycle of units that nothing starts together yet.",
+    finds: "An ordering cycle of units that nothing starts, or keeps active, together yet.",
     why: """
       The cycle takes effect as soon as someone enables or pulls in another unit, far away from the lines \
       that cause it.
@@ -104,8 +104,8 @@ enum OrderingCycleRules {
     UnitRule(
       latent,
       .host { context, report in
-        let startedByPackages = Set(context.packageCycles.map { Set($0.found.cycle.units) })
-        for cycle in context.latentCycles
+        let startedByPackages = Set(context.cycles.withPackages.map { Set($0.found.cycle.units) })
+        for cycle in context.cycles.latent
         where !CycleText(cycle, context).isExclusive && !startedByPackages.contains(Set(cycle.units)) {
           if let finding = finding(for: cycle, rule: latent, in: context) { report.add(finding) }
         }
@@ -114,10 +114,10 @@ enum OrderingCycleRules {
 
   private static func check(_ rule: Rule) -> UnitRule.Check {
     .host { context, report in
-      for cycle in context.cycles where Self.rule(for: cycle, context).code == rule.code {
+      for cycle in context.cycles.started where Self.rule(for: cycle, context).code == rule.code {
         if let finding = finding(for: cycle, rule: rule, in: context) { report.add(finding) }
       }
-      for (found, extended) in context.packageCycles
+      for (found, extended) in context.cycles.withPackages
       where Self.rule(for: found.cycle, extended).code == rule.code {
         if let finding = finding(for: found.cycle, rule: rule, in: extended) {
           report.add(found.warning(from: finding))
@@ -138,8 +138,19 @@ enum OrderingCycleRules {
 }
 
 extension OrderingCycleRules {
-  /// A finding on a cycle: at the first line of a file asked about, every edge among the related.
+  /// Returns the finding for a cycle at a start, which is a note if nothing starts its units together.
   private static func finding(for cycle: OrderingCycle, rule: Rule, in context: LintContext) -> Diagnostic? {
+    guard rule == latent || isStartedApart(cycle, in: context) else {
+      return finding(for: cycle, rule: rule, effect: CycleText(cycle, context).effect, in: context)
+    }
+    guard !context.cycles.occursLater(cycle, in: context.graph) else { return nil }
+    return finding(for: cycle, rule: latent, effect: "nothing starts all of them together yet", in: context)
+  }
+
+  /// A finding on a cycle: at the first line of a file asked about, every edge among the related.
+  static func finding(for cycle: OrderingCycle, rule: Rule, effect: String, in context: LintContext)
+    -> Diagnostic?
+  {
     let graph = context.graph
     let spans = cycle.edges.map { graph.span(of: $0) }
     let isOurs = cycle.edges.contains { edge in graph.unit(of: edge).map { context.isAsked($0) } ?? false }
@@ -160,13 +171,12 @@ extension OrderingCycleRules {
       label?.hasOwnLine = span != nil
       return label
     }
-    let isLatent = rule == latent || isStartedApart(cycle, in: context)
-    let effect: String = isLatent ? "nothing starts all of them together yet" : text.effect
     var finding = Diagnostic(
-      isLatent ? OrderingCycleRules.latent : rule,
+      rule,
       "ordering cycle: \(text.ring) (each starts before the next); \(effect)", at: fallback, related: related,
       help: text.help, unit: owner?.name.description ?? text.names[0])
     finding.isPath = related.count > 1
+    finding.isOrderingCycle = true
     return finding
   }
 
@@ -175,10 +185,14 @@ extension OrderingCycleRules {
     !CycleText(cycle, context).isExclusive && !isStartedApart(cycle, in: context)
   }
 
+  /// Returns whether the system that the units are for has all dependencies of a cycle.
+  static func fitsHost(_ cycle: OrderingCycle, in context: LintContext) -> Bool {
+    !leavesInitrd(cycle, context) && !needsLaterSystemd(CycleText(cycle, context), context)
+  }
+
   private static func isStartedApart(_ cycle: OrderingCycle, in context: LintContext) -> Bool {
-    let text = CycleText(cycle, context)
-    return spansLogin(text, context) || needsInstance(cycle, context) || leavesInitrd(cycle, context)
-      || needsLaterSystemd(text, context)
+    CycleSurvey.spansLogin(cycle, in: context.graph, manager: context.stock.manager)
+      || needsInstance(cycle, context) || !fitsHost(cycle, in: context)
   }
 
   /// systemd-resolved starts before sysinit.target only since systemd 251.
@@ -198,15 +212,6 @@ extension OrderingCycleRules {
         }
         return unit.name.isTemplate && unit.value(.defaultInstance) != context.graph.nodes[node].name.instance
       }
-  }
-
-  /// Whether a cycle joins the start of a user's manager with the graphical session, which begins when that is over.
-  private static func spansLogin(_ cycle: CycleText, _ context: LintContext) -> Bool {
-    guard context.isUser, cycle.names.contains("basic.target"),
-      cycle.names.contains("graphical-session.target"),
-      let session = context.graph.node(named: "graphical-session.target")
-    else { return false }
-    return !context.index.isStartedAtBoot(session)
   }
 
   /// Whether a cycle joins a unit of an initrd with a service or socket of the running system, which an initrd may lack.

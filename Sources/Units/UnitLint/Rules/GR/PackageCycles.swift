@@ -2,26 +2,6 @@ internal import Diagnostics
 internal import SystemdUnits
 internal import UnitGraphs
 
-extension LintContext {
-  /// Finds the ordering cycles that other packages close, each with a context that has their units.
-  static func findPackageCycles(
-    in graph: UnitGraph, besides knownCycles: [OrderingCycle], asked: Set<SourceID>?, settings: LintSettings,
-    stock: StockKnowledge
-  ) -> [(found: PackageCycle, context: LintContext)] {
-    let cycles = PackageCycleSearch(graph, stock: stock, knownCycles: knownCycles).findCycles()
-    guard !cycles.isEmpty, !graph.set.seemsOfUsers else { return [] }
-    var extendedStock = stock
-    extendedStock.packageAssumption = .none
-    var results: [(found: PackageCycle, context: LintContext)] = []
-    for cycle in cycles {
-      let shared = results.last.flatMap { $0.found.graph.edges == cycle.graph.edges ? $0.context : nil }
-      let context = shared ?? LintContext(cycle.graph, asked: asked, settings, stock: extendedStock)
-      if OrderingCycleRules.canOccur(cycle.cycle, in: context) { results.append((cycle, context)) }
-    }
-    return results
-  }
-}
-
 extension PackageCycle {
   /// Turns the finding for the cycle into a warning that says what it assumes.
   func warning(from finding: Diagnostic) -> Diagnostic {
@@ -43,7 +23,8 @@ extension PackageCycle {
     return warning
   }
 
-  private var assumption: String {
+  /// The host that has the cycle, in words.
+  var assumption: String {
     let known = packages.filter { !$0.isUnknown }
     let host = known.isEmpty ? [] : ["a host with \(Self.list(known)), as in Debian \(release)"]
     let services = packages.compactMap(\.guess).map { "that " + $0 }
