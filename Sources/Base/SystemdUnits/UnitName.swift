@@ -114,6 +114,13 @@ public struct UnitName: Hashable, Comparable, Sendable, CustomStringConvertible 
     isTemplate && !instance.isEmpty ? UnitName(prefix: prefix, instance: instance, type: type) : nil
   }
 
+  /// Returns the unit that this name means in a dependency of another. A bare template means its instance of the other's
+  /// instance or, for a plain unit, of its prefix.
+  public func resolved(in unit: UnitName) -> UnitName {
+    guard isTemplate else { return self }
+    return instantiated(unit.instance.flatMap { $0.isEmpty ? nil : $0 } ?? unit.prefix) ?? self
+  }
+
   /// The name without its type, which is what `%N` expands to before unescaping.
   public var withoutType: String {
     String(decoding: description.utf8.dropLast(type.rawValue.utf8.count + 1), as: UTF8.self)

@@ -83,6 +83,7 @@ struct RootSurvey {
     for value in Set(set.units.flatMap { $0.values(.environmentFile) }) {
       addEnvironmentFile(String(value.trimmingPrefix("-")), to: &files)
     }
+    if isWhole { files.mountsOfFstab = mountsOfFstab() }
     files.accounts = isWhole ? accounts() : nil
     if !isWhole {
       let missing = files.paths.filter { if case .missing = $0.value { !isMisspelt($0.key) } else { false } }
@@ -108,6 +109,13 @@ struct RootSurvey {
     rows(of: "/etc/fstab").compactMap { $0.dropFirst().first }.filter {
       $0.hasPrefix("/") && names(in: $0).isEmpty
     }
+  }
+
+  /// Returns `nil` if the file exists and cannot be read.
+  private mutating func mountsOfFstab() -> Set<String>? {
+    guard !has("/etc/fstab") || bytes("/etc/fstab") != nil else { return nil }
+    let paths = rows(of: "/etc/fstab").compactMap { $0.dropFirst().first?.replacing("\\040", with: " ") }
+    return Set(paths.compactMap { UnitName(path: $0, type: .mount)?.description })
   }
 
   private mutating func managerVariables() -> Set<String> {

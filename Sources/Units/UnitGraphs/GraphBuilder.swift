@@ -188,11 +188,8 @@ struct GraphBuilder {
     return UnitName(text).map { resolve($0, for: unit) }
   }
 
-  /// A bare template means its instance of the unit's instance or, for a plain unit, of its prefix.
   private mutating func resolve(_ name: UnitName, for unit: UnitName) -> Int32 {
-    guard name.isTemplate else { return node(name) }
-    let instance = unit.instance.flatMap { $0.isEmpty ? nil : $0 } ?? unit.prefix
-    return node(name.instantiated(instance) ?? name)
+    node(name.resolved(in: unit))
   }
 
   mutating func node(_ name: UnitName) -> Int32 {

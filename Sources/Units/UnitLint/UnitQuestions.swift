@@ -16,6 +16,12 @@ extension UnitCase {
   /// What others ask of the unit.
   var dependants: [DependencyEdge] { node.map { context.index.dependants(on: $0) } ?? [] }
 
+  /// Returns the node that a word in one of the unit's dependencies leads to. A bare template means an instance of it.
+  func node(named word: String) -> Int? {
+    guard let name = UnitName(word), name.isTemplate else { return context.graph.node(named: word) }
+    return context.graph.node(named: name.resolved(in: unit.name).description)
+  }
+
   /// Whether a device wants the unit, by a rule of udev.
   var isWantedByDevice: Bool { context.settings.files.startedByDevices.contains(unit.name.description) }
 

@@ -21,7 +21,8 @@ enum DropInFiles {
 
   static let suffix = Rule(
     "DR002", "drop-in-without-conf", .warning,
-    finds: "A file in a drop-in directory whose name does not end in .conf.",
+    finds:
+      "A file with settings in a drop-in directory, whose name does not end in .conf and that no unit names.",
     why: "systemd reads only *.conf files.",
     example: "# a.service\n[Service]\nExecStart=/bin/a\n# a.service.d/override\n[Service]\nNice=5",
     instead: "# a.service\n[Service]\nExecStart=/bin/a\n# a.service.d/override.conf\n[Service]\nNice=5")
@@ -64,7 +65,8 @@ enum DropInFiles {
         for entry in context.set.leftOver where context.isAsked(entry.source) {
           let parts = entry.path.split(separator: "/").map(String.init)
           guard parts.count == 2, parts[0].hasSuffix(".d"), UnitName(String(parts[0].dropLast(2))) != nil,
-            !parts[1].hasSuffix(".conf"), !parts[1].hasPrefix("."), case .file = entry.content
+            !parts[1].hasSuffix(".conf"), !parts[1].hasPrefix("."), case .file(let bytes) = entry.content,
+            hasSettings(UnitSource(bytes, source: entry.source)), !context.namesFile(parts[1])
           else { continue }
           report.add(
             context.finding(
@@ -119,6 +121,16 @@ enum DropInFiles {
       }),
   ]
 
+  /// Returns whether a text has a section or a directive of units, unlike a script or a file of variables.
+  private static func hasSettings(_ source: UnitSource) -> Bool {
+    source.sections.contains { UnitSection(rawValue: $0.name) != nil }
+      || source.assignments.contains { assignment in
+        DirectiveCatalogue.standard.directives(namedLike: assignment.key).contains {
+          $0.name == assignment.key
+        }
+      }
+  }
+
   @Sendable private static func checkOrphans(_ context: LintContext, _ report: inout Report) {
     for folder in context.set.dropInFolders {
       guard let fragment = folder.fragments.first(where: { context.isAsked($0) }),
@@ -147,6 +159,13 @@ enum DropInFiles {
 }
 
 extension LintContext {
+  /// Returns whether a setting names a file of a drop-in directory, as `EnvironmentFile=` may.
+  fileprivate func namesFile(_ name: String) -> Bool {
+    set.units.contains {
+      $0.settings.contains { $0.value.spaceSeparatedWords.contains { $0.hasSuffix(".d/" + name) } }
+    }
+  }
+
   /// Whether a unit is shipped with systemd, or made by the manager or the kernel.
   fileprivate func isElsewhere(_ name: UnitName) -> Bool {
     if stock.has(name) { return true }

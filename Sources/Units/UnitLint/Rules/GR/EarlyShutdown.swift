@@ -8,7 +8,7 @@ enum EarlyShutdown {
     "GR037", "no-shutdown-order", .warning,
     finds: """
       A service with DefaultDependencies=no that no shutdown stops: it lacks Conflicts=shutdown.target, and requires \
-      no unit that is stopped.
+      no unit that is stopped. Or one with a stop command for which the shutdown does not wait.
       """,
     why: """
       systemd does not stop it at shutdown. It is killed at the very end, when file systems should already \
@@ -47,7 +47,8 @@ enum EarlyShutdown {
       }
       if unit.value(.type) == "oneshot", !(acts && unit.flag(.remainAfterExit, false)) { return }
       // What udev or a shutdown starts has its reasons, and so has systemd.
-      guard let node = item.node, !item.context.index.isStoppedAtShutdown(node),
+      guard let node = item.node,
+        !item.context.index.isStoppedAtShutdown(node) || acts && item.stopsWithoutOrder(node),
         item.context.index.isStarted(node),
         !item.context.stock.has(unit.name), !item.startsAtShutdown
       else { return }
@@ -80,6 +81,16 @@ enum EarlyShutdown {
 }
 
 extension UnitCase {
+  /// Returns whether the unit conflicts with shutdown.target, but is ordered with nothing that the shutdown waits for.
+  fileprivate func stopsWithoutOrder(_ node: Int) -> Bool {
+    guard lists("shutdown.target", in: .conflicts) else { return false }
+    let edges = context.index.outgoing[node] + context.index.incoming[node]
+    return !edges.contains {
+      $0.later == Int32(node) && context.index.isStoppedAtShutdown(Int($0.earlier ?? 0))
+    }
+      && !edges.contains { $0.kind.isOrdering && context.name(of: $0.later ?? 0).isShutdownTarget }
+  }
+
   /// Whether a shutdown starts the unit, or it has its place before the last steps of one, as a splash screen has.
   fileprivate var startsAtShutdown: Bool {
     if dependants.contains(where: { $0.kind.pullsIn && context.name(of: $0.from).isShutdownTarget }) {

@@ -84,7 +84,8 @@ enum MissingUnits {
             kind == .wants && meant == nil ? absent : wanted,
             "\(name) in \(kind.rawValue)= does not exist", word.range,
             help: meant.map { "did you mean \($0)?" } ?? "\(item.wayToAdd(name)), or remove the name",
-            fix: meant.flatMap { item.replacing(word.range, by: $0, .unsafe) }))
+            fix: word.text == name.description
+              ? meant.flatMap { item.replacing(word.range, by: $0, .unsafe) } : nil))
       }
     })
 
@@ -127,10 +128,18 @@ extension SettingCase {
 
   private func missingUnit(_ text: String) -> UnitName? {
     if context.set.index(of: text) != nil { return nil }
-    guard !text.utf8.contains(UInt8(ascii: "%")), let name = UnitName(text), !context.mayExist(name) else {
-      return nil
-    }
+    if text.utf8.contains(UInt8(ascii: "%")) { return missingTemplate(of: text) }
+    guard let name = UnitName(text), !context.mayExist(name) else { return nil }
     return name
+  }
+
+  /// Returns the template of a handler such as `alert@%n.service` if it does not exist. Only a handler is sure to need
+  /// one, because other instances may have files of their own.
+  private func missingTemplate(of text: String) -> UnitName? {
+    guard setting.key == .onFailure || setting.key == .onSuccess, let at = text.firstIndex(of: "@"),
+      let dot = text[at...].lastIndex(of: "."), let template = UnitName(String(text[...at]) + text[dot...])
+    else { return nil }
+    return context.mayExist(template) ? nil : template
   }
 }
 

@@ -54,7 +54,8 @@ enum RequirementOrder {
     for index in item.unit.indices(of: key) {
       for name in item.unit.names(at: index) {
         // Whoever starts before a unit that it needs is its helper, and ends with it.
-        guard let other = graph.node(named: name), other != own, graph.nodes[other].canStart,
+        guard let other = item.node(named: name), other != own, graph.nodes[other].canStart,
+          !isOrderedByInstance(name, in: item),
           !item.context.index.isOrdered(other, before: own),
           !item.context.index.isOrdered(own, before: other),
           !TargetProviders.order(other, before: own, in: graph, item.context.index),
@@ -88,6 +89,13 @@ enum RequirementOrder {
             fix: item.insertion("After=\(name)", after: index)))
       }
     }
+  }
+
+  /// Returns whether a template is ordered with the instance of another by `%i`, which the graph lacks.
+  private static func isOrderedByInstance(_ name: String, in item: UnitCase) -> Bool {
+    guard item.unit.name.isTemplate else { return false }
+    let instance = name.replacing("@.", with: "@%i.")
+    return instance != name && (item.lists(instance, in: .after) || item.lists(instance, in: .before))
   }
 
   /// Whether a unit is a target, which runs nothing, and all that start after it start after the other one as well.

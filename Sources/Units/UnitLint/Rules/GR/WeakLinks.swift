@@ -73,7 +73,7 @@ enum WeakLinks {
       unpulled, traits: [.missesDependency],
       .unit { item, report in
         for (name, setting) in item.odd(.after, ties: \.pullsIn) {
-          let node = item.context.graph.node(named: name)
+          let node = item.node(named: name)
           guard let node, !item.context.index.isStartedAtBoot(node) else { continue }
           report.add(
             item.finding(

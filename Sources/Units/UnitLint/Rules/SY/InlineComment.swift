@@ -27,6 +27,10 @@ enum InlineComment {
       let end = item.setting.value.utf8.count
       let bytes = Array(item.setting.value.utf8)
       let isDropped: Bool = isRejected(item, kind)
+      // A single word that systemd accepts may be meant.
+      guard isDropped || start > 0 || bytes.contains(0x20) else { return }
+      // Without the comment, an empty value would reset the setting.
+      let isSafe = isDropped && (start > 0 || item.setting.key?.isDependency == true)
       report.add(
         item.atValue(
           isDropped ? rule : kept,
@@ -34,7 +38,7 @@ enum InlineComment {
           start..<end,
           help: "move the comment to its own line"
             + (kind == .exec ? "; if the # is an argument, put it in quotes" : ""),
-          fix: moving(start..<end, above: item, isDropped ? .safe : .unsafe)))
+          fix: moving(start..<end, above: item, isSafe ? .safe : .unsafe)))
     })
 
   /// `nil` if the comment may hold more of the value: a further line, or a template's tag.
@@ -60,14 +64,14 @@ enum InlineComment {
 
   /// Whether systemd drops the value, or the comment's words of a list.
   private static func isRejected(_ item: SettingCase, _ kind: DirectiveKind) -> Bool {
-    [.units, .environ, .paths, .bindPaths, .syscalls, .families, .namespaces, .archs].contains(kind)
+    [.units, .environ, .paths, .bindPaths, .syscalls, .families, .namespaces, .archs, .url].contains(kind)
       || item.setting.key == .onCalendar || InvalidValue.finding(in: item) != nil
   }
 
-  /// Where a comment seems to start: behind a blank, outside of quotes. In command lines `;` separates
+  /// Where a comment seems to start: at the start or behind a blank, outside of quotes. In command lines `;` separates
   /// commands and `#fff` may be meant, so only a `#` that stands alone counts there.
   private static func start(of value: String, _ kind: DirectiveKind) -> Int? {
-    if kind == .string || kind == .label || kind == .url || !value.utf8.contains(where: isMark) { return nil }
+    if kind == .string || kind == .label || !value.utf8.contains(where: isMark) { return nil }
     let bytes = Array(value.utf8)
     var quote: UInt8?
     for (index, byte) in bytes.enumerated() {
@@ -75,7 +79,7 @@ enum InlineComment {
         if byte == open { quote = nil }
       } else if byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "'") {
         quote = byte
-      } else if isMark(byte), index > 0, bytes[index - 1] == 0x20 || bytes[index - 1] == 0x09 {
+      } else if isMark(byte), index == 0 || bytes[index - 1] == 0x20 || bytes[index - 1] == 0x09 {
         let isAlone = index + 1 == bytes.count || bytes[index + 1] == 0x20
         guard kind == .exec || kind == .environ || kind == .other else {
           return index

@@ -39,10 +39,18 @@ enum Triggers {
       let graph = item.context.graph
       for edge in item.context.index.outgoing[node] where edge.kind == .triggers {
         let state = graph.nodes[Int(edge.to)].state
+        let name = graph.nodes[Int(edge.to)].name
+        if state == .dynamic, item.context.settings.files.mountsOfFstab?.contains(name.description) == false {
+          // A generator other than that of fstab may still write the mount.
+          var finding = item.finding(
+            noUnit, "starts \(name), which has neither a file nor a line in /etc/fstab",
+            help: "create \(name)")
+          finding.severity = .warning
+          report.add(finding)
+        }
         guard state == .missing else { continue }
         var setting: Int?
         if case .implied(let index) = edge.origin, index >= 0 { setting = Int(index) }
-        let name = graph.nodes[Int(edge.to)].name
         // A template that Accept= would need is TI002's.
         if item.unit.name.type == .socket, setting == nil,
           item.context.set.index(of: item.unit.name.prefix + "@.service") != nil
