@@ -9,6 +9,16 @@ extension HostUnits {
   /// The directory that the units were read from; `nil` for those of a node.
   public var directory: String? {
     guard let first = files.entries.first, let path = registry.path(of: first.source) else { return nil }
+    return Self.directory(ofUnitFile: path)
+  }
+
+  /// Returns the absolute path of `directory`.
+  func absoluteDirectory(from workingDirectory: WorkingFolder) -> String {
+    let path = files.entries.first.flatMap { registry.path(of: $0.source) } ?? ""
+    return Self.directory(ofUnitFile: workingDirectory.absolute(path))
+  }
+
+  private static func directory(ofUnitFile path: String) -> String {
     let parent = WorkingFolder.parent(of: path)
     let name = parent.split(separator: "/").last.map(String.init) ?? ""
     return UnitSearch.isPartOfUnit(name) ? WorkingFolder.parent(of: parent) : parent

@@ -28,6 +28,8 @@ public struct HostUnits: Sendable {
   var isAlternative = false
   /// The directories that it was joined of.
   var parts: [HostUnits] = []
+  /// Tells whether another directory of units, given by its absolute path, is for other hosts.
+  var isRivalDirectory: @Sendable (String) -> Bool = { _ in false }
   /// What is known of units that were not read.
   var stock = StockKnowledge.standard
   /// The files that linked units lead to, as this machine opens them.
@@ -173,12 +175,11 @@ public struct UnitSelection: Sendable {
       HostCompanions($0.companions, among: set, layer: UnitReader.madeLayer)
     }
     let projectUnits = found.count > 1 ? Set((folders.entries + beside.flatMap(\.entries)).map(\.path)) : []
-    let named = found.count > 1 ? Self.servicesNamed(in: folders.entries + beside.flatMap(\.entries)) : []
     for (host, companions) in zip(found, beside) {
       let entries =
         host.entries.filter { !places.isClosed || $0.layer < UnitReader.linkedLayer } + companions.entries
       var stock = host.isOfUsers ? StockKnowledge.user : .standard
-      (stock.projectUnits, stock.namedInProject) = (projectUnits, named)
+      stock.projectUnits = projectUnits
       stock.isInSystemDirectory =
         host.entries.first.flatMap { registry.path(of: $0.source) }.map(UnitSearch.isOfSystem) ?? false
       if isWhole, places.root.map(RootSurvey.enablesCloudInit) == true {
@@ -192,23 +193,5 @@ public struct UnitSelection: Sendable {
           stock: isWhole ? stock : stock.amongOthers,
           linkedFiles: folders.linkedFiles, scripts: folders.scripts, companions: companions))
     }
-  }
-
-  /// The services that some files, or links that enable them, name.
-  private static func servicesNamed(in entries: [UnitFolderEntry]) -> Set<String> {
-    var names: Set<String> = []
-    for entry in entries {
-      guard case .file(let bytes) = entry.content else {
-        names.insert(String(entry.path.split(separator: "/").last ?? ""))
-        continue
-      }
-      for line in bytes.split(separator: 0x0a) where line.first != UInt8(ascii: "#") {
-        for word in line.split(whereSeparator: { $0 <= 0x20 || $0 == UInt8(ascii: "=") })
-        where word.suffix(8).elementsEqual(".service".utf8) {
-          names.insert(String(decoding: word, as: UTF8.self))
-        }
-      }
-    }
-    return names
   }
 }

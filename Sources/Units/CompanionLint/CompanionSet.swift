@@ -51,10 +51,17 @@ public final class CompanionSet: Sendable {
       isOpen ? nil : Dictionary(grouping: named, by: \.name).mapValues { $0.map { ($0.kind, $0.file) } }
   }
 
-  /// The Quadlet of a name, in any directory: the generator searches subdirectories, and an installation may join them.
+  /// The nearest Quadlet of a name, in any directory: the generator searches subdirectories, and an installation may join them.
   func quadlet(_ name: String, near file: CompanionFile) -> CompanionFile? {
     let found: [CompanionFile] = named[name]?.filter(\.isQuadlet) ?? []
-    return found.first { $0.path.directory == file.path.directory } ?? found.first
+    guard found.count > 1 else { return found.first }
+    if let beside = found.first(where: { $0.path.directory == file.path.directory }) { return beside }
+    let own = file.path.directory.pieces(at: "/")
+    let distances = found.map { other in
+      let components = other.path.directory.pieces(at: "/")
+      return (-zip(components, own).prefix { $0 == $1 }.count, components.count)
+    }
+    return found.indices.min { distances[$0] < distances[$1] }.map { found[$0] }
   }
 
   /// Whether a file is a Quadlet that names one which is not among these.

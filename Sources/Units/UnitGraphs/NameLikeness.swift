@@ -15,7 +15,7 @@ public enum NameLikeness {
   }
 
   /// A hash of the first letter and the digits, which a misspelt name shares with the right one.
-  static func outline(of name: UnitName) -> Int {
+  public static func outline(of name: UnitName) -> Int {
     var hash: Int = Int(name.description.utf8.first ?? 0)
     for byte in name.description.utf8 {
       if byte == UInt8(ascii: "@") { break }

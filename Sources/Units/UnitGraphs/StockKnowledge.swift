@@ -43,6 +43,7 @@ public struct StockKnowledge: Sendable {
     var knowledge = StockKnowledge(table: ([source] + packages.map(\.text)).joined(separator: "\n"), manager)
     knowledge.isOpen = isOpen
     knowledge.projectUnits = projectUnits
+    knowledge.unitsOfOtherHosts = unitsOfOtherHosts
     for package in packages {
       for target in package.facts where !package.provides(target.name) {
         knowledge.packageLinks[target.name, default: []] += target.declared
@@ -51,8 +52,13 @@ public struct StockKnowledge: Sendable {
     return knowledge
   }
 
-  /// Returns whether any directory of the repository has a unit or its template.
-  func isInProject(_ name: UnitName) -> Bool { projectUnits.contains((name.template ?? name).description) }
+  /// Returns whether a directory of the repository that may be for the same host has a unit or its template.
+  public func isInProject(_ name: UnitName) -> Bool { isInProject((name.template ?? name).description) }
+
+  /// Returns whether a directory of the repository that may be for the same host has a file.
+  public func isInProject(_ file: String) -> Bool {
+    projectUnits.contains(file) && !unitsOfOtherHosts.contains(file)
+  }
 
   /// The same on a system that is known to bring these units as well.
   public func including(_ units: [String]) -> StockKnowledge {
@@ -72,7 +78,9 @@ public struct StockKnowledge: Sendable {
   public var isJoined: Bool = false
   /// Names of the units in all directories of the repository.
   public var projectUnits: Set<String> = []
-  /// The services that settings in those directories name.
+  /// Those of them that the units at hand refer to, and that only directories for other hosts have.
+  public var unitsOfOtherHosts: Set<String> = []
+  /// The services at hand that files in other directories name.
   public var namedInProject: Set<String> = []
 
   /// The graph of the stock units alone.

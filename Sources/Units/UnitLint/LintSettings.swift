@@ -73,11 +73,13 @@ public struct LintSettings: Sendable {
     }
     if let chosen = severities[finding.code] {
       finding.severity = chosen
-    } else if let hint = hint
-      // An error that has a fix is a slip, which nobody wants to allow.
-      ?? (finding.severity == .error && finding.fix != nil ? nil : rule).flatMap(SettingHint.init(lowering:)),
-      finding.span.flatMap({ pathInProject($0.source) }) != nil
-    {
+      return finding
+    }
+    guard let path = finding.span.flatMap({ pathInProject($0.source) }) else { return finding }
+    // An error that has a fix is a slip, which nobody wants to allow.
+    let allowed = finding.severity == .error && finding.fix != nil ? nil : rule
+    let copy = finding.severity > .note ? SettingHint(ignoringCopyAround: path) : nil
+    if let hint = copy ?? hint ?? allowed.flatMap(SettingHint.init(lowering:)) {
       finding.help = [finding.help, hint.text].compactMap(\.self).joined(separator: "; ")
     }
     return finding

@@ -15,6 +15,13 @@ struct SettingHint {
     (condition, setting) = ("to allow it", "severity: {\(rule.code): note}")
   }
 
+  /// Returns `nil` unless the file is in a copy or a backup, whose findings are likely to be of no interest.
+  init?(ignoringCopyAround file: String) {
+    guard let directory = CopiedDirectory.containing(file) else { return nil }
+    condition = "if \(directory) is only a copy"
+    setting = "ignore-in: {\(Self.scalar(directory + "/**")): [all]}"
+  }
+
   /// For what only the installation shows: the file's name, or a value.
   init?(
     _ finding: Diagnostic, of entry: UnitRule, in source: UnitSource, _ unit: LoadedUnit,

@@ -1,5 +1,8 @@
 """One graph for the units in a project's directories."""
 import json
+import os
+import random
+import re
 
 from linter import CONTAINER, LintCase
 
@@ -47,6 +50,10 @@ class Findings(LintCase):
             with self.subTest(kind):
                 self.assertEqual(self.found(files), [])
 
+    def test_units_of_a_user_meet_wherever_they_are(self):
+        files = {"data/api.service": API, "systemd/user/queue.service": QUEUE}
+        self.assertEqual(self.found({name: text.replace("multi-user", "graphical-session") for name, text in files.items()}), ["GR002"])
+
     def test_no_error_comes_or_goes(self):
         self.write({**CYCLE, ".imagegen.yaml": "lint:\n  severity: {GR002: error}\n"})
         runs = [["."], [".", "--fail-on", "warning"], ["a", "b"]]
@@ -80,6 +87,77 @@ class Findings(LintCase):
                       {".imagegen.yaml": f"lint:\n  ignore-in:\n    {cycle['file']}: [GR002]\n"}]:
             self.write(CYCLE | files)
             self.assertEqual([one["code"] for one in self.lint(".")], rest)
+
+
+def below(directory, files):
+    return {f"{directory}/{name}": text for name, text in files.items()}
+
+
+def random_tree(generator):
+    """Returns units in several directories, with cycles, missing orders and misspelt names between them."""
+    names = ["frontend", "database", "scheduler", "collector", "exporter"]
+    files = {}
+    for name in generator.sample(names, generator.randint(2, 5)):
+        lines = []
+        for other in generator.sample(names, 2):
+            other = generator.choice([other, other, other, other[:3] + other[4:]])
+            lines.append(f"{generator.choice(['After', 'After', 'Requires', 'Wants', 'Before'])}={other}.service")
+        directory = generator.choice([name, name, "shared", f"roles/{name}/files", "."])
+        kind = generator.choice(["service", "service", "container", "drop-in", "daemon"])
+        if kind == "container":
+            files[f"{directory}/{name}.container"] = "\n".join(["[Unit]", *lines, CONTAINER + ENABLED])
+        elif kind == "drop-in":
+            files[f"{directory}/{name}.service"] = unit()
+            files[f"changes/{name}.service.d/order.conf"] = "\n".join(["[Unit]", *lines, ""])
+        else:
+            files[f"{directory}/{name}.service"] = unit(*lines).replace(ENABLED, "Restart=always\n" if kind == "daemon" else ENABLED)
+    return files
+
+
+class Copies(LintCase):
+    def claims(self, path, directory):
+        return {(one["code"], one["severity"], one["file"], one.get("line")) for one in self.lint(path) if one["file"].startswith(directory + "/")}
+
+    def test_a_second_tree_removes_no_finding_from_the_first(self):
+        generator = random.Random(int(os.environ.get("SEED", "1")))
+        across = 0
+        for _ in range(int(os.environ.get("TREES", "50"))):
+            first = random_tree(generator)
+            # The second environment has the same units, and may have drifted.
+            second = generator.choice([first, first | random_tree(generator)])
+            place = generator.choice(["staging", "staging", "archive/2024/prod"])
+            with self.subTest(first=first, second=second, place=place):
+                self.write(below("prod", first) | below(place, second))
+                self.assertLessEqual(self.claims("prod", "prod"), self.claims(".", "prod"))
+                self.assertLessEqual(self.claims(place, place), self.claims(".", place))
+                across += any("several directories" in one.get("help", "") for one in self.lint("prod"))
+        self.assertGreater(across, 10)
+
+    def test_a_backup_inside_a_tree_removes_no_finding(self):
+        self.write(below("site", CYCLE))
+        alone = self.claims(".", "site")
+        self.write(below("site/backup", CYCLE), fresh=False)
+        self.assertLess(alone, self.claims(".", "site"))
+
+    def test_environments_are_not_joined(self):
+        production = {"a/api.service": API, "b/queue.service": unit(), "c/mail.service": unit("After=queue.service")}
+        staging = {"a/api.service": unit(), "b/queue.service": unit("After=api.service mail.service")}
+        self.assertEqual(self.found(below("prod", production) | below("staging", staging)), [])
+
+    def test_each_environment_meets_the_shared_directories(self):
+        environment = {"a/api.service": API, "b/log.service": unit()}
+        self.write(below("prod", environment) | below("staging", environment) | {"shared/queue.service": QUEUE})
+        self.assertEqual([one["file"] for one in self.lint(".", "--select", "GR002")], ["prod/a/api.service", "staging/a/api.service"])
+
+    def test_the_help_offers_to_ignore_a_backup_or_a_copy(self):
+        broken = {"web/web.service": unit("Requires=db.service", "Aftr=db.service"), "db/db.service": unit()}
+        for directory in ("backup", "old/2024", "units.bak", "dotfiles-backup", "units (copy)"):
+            with self.subTest(directory):
+                self.write(broken | below(directory, broken))
+                offers = {one["file"]: re.search("lint: {ignore-in.*}", one["help"]) for one in self.lint(".")}
+                self.assertIsNone(offers["web/web.service"])
+                self.write({".imagegen.yaml": offers[f"{directory}/web/web.service"][0]}, fresh=False)
+                self.assertEqual({one["file"] for one in self.lint(".")}, {"web/web.service"})
 
 
 class Boots(LintCase):

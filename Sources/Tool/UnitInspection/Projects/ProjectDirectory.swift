@@ -1,3 +1,4 @@
+internal import Host
 internal import SystemdUnits
 internal import UnitGraphs
 internal import UnitLint
@@ -12,14 +13,19 @@ struct ProjectDirectory {
   }
 
   let manager: Manager
+  /// Its absolute path.
+  let path: String
   /// Its units and drop-ins. A host has one file of each name.
   let files: Set<String>
   /// Its units and their aliases.
   private(set) var provided: Set<String> = []
   /// The other units that it depends on, starts, enables or has drop-ins for, and their templates.
   private(set) var named: Set<String> = []
+  /// Whether one of its units starts before a unit that systemd ships.
+  private(set) var delaysSystemUnits: Bool = false
 
-  init(_ host: HostUnits) {
+  init(_ host: HostUnits, workingDirectory: WorkingFolder) {
+    path = host.absoluteDirectory(from: workingDirectory)
     let set: UnitSet = host.set
     let isLikelyUser: Bool = host.directory?.split(separator: "/").last == "user" || set.seemsOfUsers
     manager = host.stock.manager == .user ? .user : isLikelyUser ? .likelyUser : .system
@@ -34,6 +40,10 @@ struct ProjectDirectory {
       for (index, setting) in unit.settings.enumerated() {
         for word in setting.kind == .unit ? [setting.value] : unit.names(at: index) { name(word) }
       }
+      let delayed = unit.indices(of: .before).flatMap { unit.names(at: $0) }.filter {
+        $0 != "shutdown.target"
+      }
+      if delayed.compactMap({ UnitName($0) }).contains(where: host.stock.has) { delaysSystemUnits = true }
     }
     for link in set.links {
       name(link.dependent.description)

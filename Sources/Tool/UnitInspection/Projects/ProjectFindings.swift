@@ -1,4 +1,5 @@
 internal import Diagnostics
+internal import UnitGraphs
 internal import UnitLint
 
 /// Corrects the findings of single directories by those of the graphs that they share. Nothing proves that two
@@ -12,10 +13,21 @@ enum ProjectFindings {
   }
 
   static func of(_ hosts: [HostUnits], lint: (HostUnits) -> Report) -> Report {
+    var hosts = hosts
+    var graphs: [HostUnits] = []
+    if hosts.count > 1 {
+      let mentions = mentionsOfServices(in: hosts)
+      for var project in UnitProject.all(of: hosts) {
+        project.introduceDirectories(mentions: mentions)
+        for (position, host) in zip(project.positions, project.hosts) { hosts[position] = host }
+        graphs += project.graphs
+      }
+    }
     let alone: Report = hosts.reduce(into: Report()) { $0.merge(lint($1)) }
-    let graphs: [HostUnits] = UnitProject.graphs(of: hosts)
-    guard !graphs.isEmpty else { return alone }
-    let together: [Diagnostic] = graphs.flatMap { lint($0).diagnostics }
+    let userGraphs = hosts.count > 1 ? UnitProject.graphsOfAllUserUnits(in: hosts) : []
+    let together =
+      graphs.flatMap { lint($0).diagnostics } + userGraphs.flatMap { lint($0).diagnostics.filter(\.isPath) }
+    guard !graphs.isEmpty || !together.isEmpty else { return alone }
     var worst: [Key: Severity] = [:]
     func record(_ finding: Diagnostic) {
       for key in keys(of: finding) { worst[key] = max(worst[key] ?? .note, finding.severity) }
@@ -45,6 +57,33 @@ enum ProjectFindings {
     }
     kept.merge(gained)
     return kept
+  }
+
+  /// Returns for each service the positions of the hosts whose files name it.
+  private static func mentionsOfServices(in hosts: [HostUnits]) -> [String: [Int]] {
+    var mentions: [String: [Int]] = [:]
+    for (position, host) in hosts.enumerated() {
+      for name in servicesNamed(in: host.files.entries) { mentions[name, default: []].append(position) }
+    }
+    return mentions
+  }
+
+  /// The services that some files, or links that enable them, name.
+  private static func servicesNamed(in entries: [UnitFolderEntry]) -> Set<String> {
+    var names: Set<String> = []
+    for entry in entries {
+      guard case .file(let bytes) = entry.content else {
+        names.insert(String(entry.path.split(separator: "/").last ?? ""))
+        continue
+      }
+      for line in bytes.split(separator: 0x0a) where line.first != UInt8(ascii: "#") {
+        for word in line.split(whereSeparator: { $0 <= 0x20 || $0 == UInt8(ascii: "=") })
+        where word.suffix(8).elementsEqual(".service".utf8) {
+          names.insert(String(decoding: word, as: UTF8.self))
+        }
+      }
+    }
+    return names
   }
 
   private static func keys(of finding: Diagnostic) -> [Key] {

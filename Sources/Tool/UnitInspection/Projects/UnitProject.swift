@@ -1,19 +1,21 @@
 internal import CompanionLint
 internal import Diagnostics
+internal import Host
 internal import UnitGraphs
 internal import UnitLint
 
-/// Which directories of one manager's units share a graph. A name that one directory has leads there. Directories that
-/// repeat a name are for different hosts, and never meet.
+/// Which directories of one manager's units share a graph. A name leads to the nearest directory that has it.
+/// Directories that repeat a name are for different hosts, and never meet.
 public struct UnitProject {
   /// One for each directory, and for each further source of a unit.
-  public let hosts: [HostUnits]
-  /// The indices of those that repeat no name.
-  public private(set) var common: [Int] = []
+  public private(set) var hosts: [HostUnits]
+  /// The position of each among all hosts of the run.
+  let positions: [Int]
   private let directories: [ProjectDirectory]
-  private var providers: [String: [Int]] = [:]
-  /// By unit: the common directories that name it.
-  private var dependants: [String: [Int]] = [:]
+  private let layout: ProjectLayout
+
+  /// The indices of the hosts that repeat no name.
+  public var common: [Int] { layout.common }
 
   /// A graph takes so many files from other directories, besides as many as it has. Without a limit, the time for
   /// directories that repeat names would grow with the square of their number.
@@ -21,42 +23,75 @@ public struct UnitProject {
 
   /// One for each manager that has units, the system's first. Nodes and roots are whole by themselves.
   public static func all(of hosts: [HostUnits]) -> [UnitProject] {
-    let open: [HostUnits] = hosts.filter { $0.node == nil && $0.root == nil && !$0.files.entries.isEmpty }
-    let read: [(HostUnits, ProjectDirectory)] = open.map { ($0, ProjectDirectory($0)) }
-    return ProjectDirectory.Manager.allCases.compactMap { manager in
-      let own: [(HostUnits, ProjectDirectory)] = read.filter { $0.1.manager == manager }
-      return own.isEmpty ? nil : UnitProject(own.map(\.0), own.map(\.1))
+    projects(of: hosts, for: ProjectDirectory.Manager.allCases.map { [$0] })
+  }
+
+  /// Returns the graphs in which the units of a user's manager meet those that only seem to be a user's.
+  static func graphsOfAllUserUnits(in hosts: [HostUnits]) -> [HostUnits] {
+    guard let stock = hosts.first(where: { $0.stock.manager == .user })?.stock else { return [] }
+    let mixed = projects(of: hosts, for: [[.user, .likelyUser]]).filter {
+      $0.directories.contains { $0.manager == .likelyUser }
+    }
+    return mixed.flatMap(\.graphs).map { graph in
+      var graph = graph
+      graph.stock = stock
+      return graph
     }
   }
 
-  private init(_ hosts: [HostUnits], _ directories: [ProjectDirectory]) {
-    (self.hosts, self.directories) = (hosts, directories)
-    let originals: [Int] = hosts.indices.filter { !hosts[$0].isAlternative }
-    var counts: [String: Int] = [:]
-    for index in originals {
-      for file in directories[index].files { counts[file, default: 0] += 1 }
-      for name in directories[index].provided { providers[name, default: []].append(index) }
+  private static func projects(of hosts: [HostUnits], for managers: [[ProjectDirectory.Manager]])
+    -> [UnitProject]
+  {
+    let workingDirectory = WorkingFolder()
+    let open = hosts.indices.filter {
+      hosts[$0].node == nil && hosts[$0].root == nil && !hosts[$0].files.entries.isEmpty
     }
-    common = originals.filter { index in directories[index].files.allSatisfy { counts[$0] == 1 } }
-    for index in common {
-      for name in directories[index].named { dependants[name, default: []].append(index) }
+    let read = open.map {
+      (position: $0, directory: ProjectDirectory(hosts[$0], workingDirectory: workingDirectory))
     }
-  }
-
-  /// One for the common directories, and one for each other that is tied to any. No file is asked about in two.
-  static func graphs(of hosts: [HostUnits]) -> [HostUnits] {
-    guard hosts.count > 1 else { return [] }
-    return all(of: hosts).flatMap { (project: UnitProject) -> [HostUnits] in
-      let apart: [[Int]] = Set(project.hosts.indices).subtracting(project.common).sorted().map { [$0] }
-      return ([project.common] + apart).compactMap(project.graph(of:))
+    return managers.compactMap { managers in
+      let own = read.filter { managers.contains($0.directory.manager) }
+      return own.isEmpty
+        ? nil : UnitProject(at: own.map(\.position), among: hosts, directories: own.map(\.directory))
     }
   }
 
-  /// The directories that alone have a unit which one names.
-  public func needs(of index: Int) -> [Int] {
-    Set(directories[index].named.compactMap { providers[$0]?.count == 1 ? providers[$0]?.first : nil })
-      .sorted()
+  private init(at positions: [Int], among all: [HostUnits], directories: [ProjectDirectory]) {
+    let hosts = positions.map { all[$0] }
+    (self.hosts, self.positions, self.directories) = (hosts, positions, directories)
+    layout = ProjectLayout(directories, originals: hosts.indices.filter { !hosts[$0].isAlternative })
   }
+
+  /// One for each environment of several directories, or that is tied to others. No file is asked about in two.
+  var graphs: [HostUnits] { layout.groups.compactMap(graph(of:)) }
+
+  /// Tells each host what the directories that may be installed with it have and name.
+  ///
+  /// - Parameter mentions: For each service, the positions of the run's hosts whose files name it.
+  mutating func introduceDirectories(mentions: [String: [Int]]) {
+    let indices = Dictionary(uniqueKeysWithValues: zip(positions, positions.indices))
+    let indicesByPath = Dictionary(zip(directories.map(\.path), directories.indices)) { first, _ in first }
+    for (index, directory) in directories.enumerated() {
+      hosts[index].isRivalDirectory = { [layout] path in
+        path != directory.path && indicesByPath[path].map { layout.isRival($0, of: index) } == true
+      }
+      let isBeside = { [layout] (position: Int) in
+        indices[position].map { $0 != index && !layout.isRival($0, of: index) } ?? true
+      }
+      hosts[index].stock.namedInProject = directory.provided.filter { name in
+        mentions[name, default: []].prefix(Self.mostBorrowed).contains(where: isBeside)
+      }
+      let triggers = directory.provided.filter { $0.hasSuffix(".service") }.flatMap { service in
+        ["socket", "timer", "path"].map { String(service.dropLast("service".count)) + $0 }
+      }
+      hosts[index].stock.unitsOfOtherHosts = directory.named.union(triggers).filter {
+        layout.isOnlyOfRivals($0, of: index)
+      }
+    }
+  }
+
+  /// The nearest directories with the units that one names.
+  public func needs(of index: Int) -> [Int] { layout.needs(of: index) }
 
   /// Some directories with those that they need or that name their units, the nearest first; `nil` if that is only one.
   func graph(of own: [Int]) -> HostUnits? {
@@ -64,10 +99,9 @@ public struct UnitProject {
     var room: Int = Self.mostBorrowed + files.count
     var seen: Set<Int> = Set(own)
     var borrowed: [HostUnits] = []
-    var queue: ArraySlice<Int> = own.flatMap(needs(of:))[...]
-    for name in own.flatMap({ directories[$0].provided.sorted() }) {
-      queue += dependants[name, default: []].prefix(room)
-    }
+    var queue = own.flatMap { layout.needs(of: $0, includingMisspelt: true) }[...]
+    queue += own.flatMap { layout.dependants(of: $0, limit: room) }
+    queue += own.first.map(layout.delayingDirectories(around:)) ?? []
     while let next = queue.popFirst() {
       guard seen.insert(next).inserted, hosts[next].files.entries.count <= room,
         directories[next].files.isDisjoint(with: files)
@@ -87,7 +121,10 @@ extension HostUnits {
     guard let first = parts.first else { return nil }
     self = first
     self.parts = parts
+    isRivalDirectory = { path in parts.allSatisfy { $0.isRivalDirectory(path) } }
     stock.isJoined = true
+    stock.namedInProject = Set(parts.flatMap(\.stock.namedInProject))
+    stock.unitsOfOtherHosts = Set(parts.flatMap(\.stock.unitsOfOtherHosts))
     let all: [HostUnits] = parts + others
     companions = first.companions.withQuadlets(of: all.map(\.companions))
     let ofQuadlets: Set<SourceID> = Set(companions.files.map(\.source))

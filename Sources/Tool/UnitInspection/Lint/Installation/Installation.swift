@@ -150,7 +150,9 @@ final class Installation {
             path: "default.target.wants/\(name)", content: .link(target: "../\(name)"),
             source: makeSource()))
       }
-      let offered: [UnitSetting] = project.dropIns(of: name, in: directory, beside: names).flatMap(\.settings)
+      let offered = project.dropIns(of: name, in: directory, beside: names).filter { text in
+        !host.isRivalDirectory(WorkingFolder.parent(of: WorkingFolder.parent(of: text.path)))
+      }.flatMap(\.settings)
       guard !offered.isEmpty else { return entries }
       let set: UnitSet = units ?? host.set
       units = set

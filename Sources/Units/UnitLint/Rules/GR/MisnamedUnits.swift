@@ -23,7 +23,7 @@ enum MisnamedUnits {
       for text in item.names where context.set.index(of: text) == nil {
         guard let name = UnitName(text), !context.stock.has(name),
           let meant = meant(by: name, item) ?? ShortenedNames.whole(name, item),
-          !context.stock.projectUnits.contains(text), !isReported(name, as: meant, item),
+          !context.stock.isInProject(text), !isReported(name, as: meant, item),
           !item.owner.lists(meant, in: item.setting.key)
         else { continue }
         report.add(

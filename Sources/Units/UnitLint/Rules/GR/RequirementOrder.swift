@@ -72,7 +72,7 @@ enum RequirementOrder {
         // A unit in another directory may have the Before=, and local file systems are mounted before ordinary services.
         let mayBeOrdered =
           item.context.isOpen && item.context.set.index(providing: graph.nodes[other].name) == nil
-          && (item.context.stock.projectUnits.contains(name) || graph.nodes[other].name.type == .mount)
+          && (item.context.stock.isInProject(name) || graph.nodes[other].name.type == .mount)
         let offersNothing = key == .requires && [.timer, .path].contains(graph.nodes[other].name.type)
         // A target follows what it requires, if that has default dependencies.
         let followsAnyway =

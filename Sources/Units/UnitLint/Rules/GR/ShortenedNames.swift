@@ -14,7 +14,7 @@ enum ShortenedNames {
     guard [.service, .socket, .target, .timer, .path].contains(name.type), !item.unit.isGenerated,
       !foreign.contains(name.prefix), !NetworkOrder.gone.contains(name.description),
       context.set.index(providing: name) == nil,
-      !context.stock.projectUnits.contains((name.template ?? name).description)
+      !context.stock.isInProject(name)
     else { return nil }
     var found = Set(candidates(for: name, context).filter { isShortened(name, from: $0) })
     // A unit does not mean itself, although the units of a project often share their first word.
@@ -33,7 +33,7 @@ enum ShortenedNames {
   private static func candidates(for name: UnitName, _ context: LintContext) -> [UnitName] {
     let stem: String = name.prefix
     let template: String = "\(stem)@.\(name.type.rawValue)"
-    if context.set.index(of: template) != nil || context.stock.projectUnits.contains(template) {
+    if context.set.index(of: template) != nil || context.stock.isInProject(template) {
       return [template].compactMap { UnitName($0) }
     }
     // The units of an installed system are of many projects. One word says too little about another directory.

@@ -34,7 +34,7 @@ enum UnreachableUnit {
         !unit.has(.bindsTo), !unit.has(.stopWhenUnneeded), !unit.has(.sockets),
         item.dependants.allSatisfy(\.kind.isOrdering),
         !item.context.stock.namedInProject.contains(unit.name.description),
-        !triggers.contains(where: item.context.stock.projectUnits.contains)
+        !triggers.contains(where: item.context.stock.isInProject), !item.isNamedByNeighbour
       else { return }
       report.add(
         item.finding(
@@ -57,6 +57,14 @@ enum UnreachableUnit {
 }
 
 extension UnitCase {
+  /// Whether a command of another unit names this one, and so may start it.
+  fileprivate var isNamedByNeighbour: Bool {
+    let name = unit.name.description.utf8
+    return context.set.units.prefix(LintChecks.maximum).contains { other in
+      other !== unit && other.settings.contains { $0.kind == .exec && $0.value.utf8.contains(run: name) }
+    }
+  }
+
   fileprivate var isStartedByNothing: Bool {
     // What systemd ships is started by itself, by generators or by udev.
     guard unit.hasFile, !unit.name.isTemplate, !context.stock.has(unit.name),
