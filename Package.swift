@@ -404,7 +404,7 @@ let package = Package(
         "AllRules", "BootSimulation", "CompanionLint", "DiagnosticRendering", "Diagnostics", "Encodings",
         "FleetModel",
         "Hardening", "Host", "NodeUnits", "Pictures", "Pipeline", "Profiles", "SystemdUnits", "UnitGraphs",
-        "UnitLint",
+        "UnitLint", "YAMLSources",
       ]),
     module(
       "Tool/ChangeReview",

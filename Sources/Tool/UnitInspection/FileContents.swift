@@ -100,18 +100,6 @@ enum FileContents: Equatable {
       && !bytes.split(separator: 0x0a).contains { $0.starts(with: "Exec".utf8) }
   }
 
-  /// Returns whether a text can only be a drop-in: it lacks the setting that defines a unit, or resets it first.
-  static func isIncomplete(_ bytes: [UInt8]) -> Bool {
-    let fragment = UnitFragment(path: "", source: UnitSource(bytes, source: SourceID(index: 0)))
-    let defining = fragment.settings.first { setting in
-      setting.key == .execStart || setting.key == .what
-        || setting.section == .automount && setting.key == .wherePath
-        || setting.section != .unit
-          && ["Listen", "On", "Path", "DirectoryNotEmpty"].contains(where: setting.name.hasPrefix)
-    }
-    return defining?.value.isEmpty ?? true
-  }
-
   /// Whether a text has a section that only units have: many languages have files named `user.service` or `x.target`.
   static func hasUnitSection(_ bytes: [UInt8]) -> Bool { !sections(of: bytes).isEmpty }
 

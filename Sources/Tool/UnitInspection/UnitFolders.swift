@@ -3,6 +3,7 @@ internal import Diagnostics
 internal import Host
 internal import SystemdUnits
 internal import UnitGraphs
+internal import UnitLint
 
 /// The unit files and directories of units that a command line names.
 struct UnitFolders {
@@ -30,7 +31,7 @@ struct UnitFolders {
   /// Whether all units are a user's.
   private let isOfUsers: Bool
   private let places: UnitPlaces
-  private var installedAs: [String: String]
+  private var installedAs: [String: [String]]
   private var passed: [LeftOut] = []
   /// The entries of folders that are asked about as a whole.
   private var whole: Set<Range<Int>> = []
@@ -72,8 +73,11 @@ struct UnitFolders {
     // Before any folder is read, because each is read once.
     for path in places.paths where path != UnitPlaces.input {
       let place: String = UnitPlaces.place(of: path)
-      installedAs[place] =
-        places.name ?? installedAs[place] ?? UnitSourceNames.name(ofNameless: WorkingFolder().absolute(path))
+      if let name = places.name {
+        installedAs[place] = [name]
+      } else if installedAs[place] == nil, places.namesUnnamedFiles {
+        installedAs[place] = UnitSourceNames.name(ofNameless: WorkingFolder().absolute(path)).map { [$0] }
+      }
     }
   }
 
@@ -160,7 +164,7 @@ struct UnitFolders {
       case .success:
         range = 0..<0
         if try addCompanion(path) { return }
-        if try addFile(path) { return }
+        if try addFile(path) || mayBeEmpty { return }
       // The system says why it cannot be opened.
       case .failure:
         range = 0..<0
@@ -171,7 +175,7 @@ struct UnitFolders {
     }
     throw noUnits(
       in: path, range,
-      help: path.split(separator: "/").last.map(String.init).flatMap(Self.renaming)
+      help: Self.advice(onUnreadFile: path)
         ?? (places.takesFleets ? FleetAdvice.help(forLinting: path, profiles: places.profiles) : nil)
         ?? passed.first { $0.reason == .unnamed }.map {
           "\($0.path) is not named as a unit: name it on the command line"
@@ -274,8 +278,8 @@ struct UnitFolders {
         "no units in \(path): \(entry.path) points to \(target), which does not exist",
         help: "delete the link, or create the file")
     }
-    return .usage(
-      "no units in \(path)", help: entries[range].lazy.map(\.path).compactMap(Self.renaming).first ?? help)
+    let files = entries[range].compactMap { registry.path(of: $0.source) }
+    return .usage("no units in \(path)", help: files.lazy.compactMap(Self.advice).first ?? help)
   }
 
   /// The entries of a folder, which is read once: a hook names files one by one.
@@ -378,8 +382,14 @@ struct UnitFolders {
       || UnitName.resembled(by: name) != nil
   }
 
-  private static func renaming(_ name: String) -> String? {
-    UnitName.resembled(by: name).map { "systemd does not read \(name): rename it to \($0)" }
+  private static func advice(onUnreadFile path: String) -> String? {
+    guard let name = path.pieces(at: "/").last.map(String.init), let unit = UnitName.resembled(by: name)
+    else {
+      return nil
+    }
+    let bytes = (try? HostFile.read(path, limit: UnitReader.maximumBytes)) ?? []
+    return "systemd does not read \(name): "
+      + UnreadFileAdvice.advice(on: name, like: unit, containing: bytes)
   }
 
   private static func absolute(_ path: String) -> String {

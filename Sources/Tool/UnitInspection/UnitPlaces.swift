@@ -16,7 +16,11 @@ public struct UnitPlaces: Sendable {
   /// The name under which the only path is installed.
   public var name: String?
   /// The same for other files, by `place(of:)`.
-  var installedAs: [String: String] = [:]
+  var installedAs: [String: [String]] = [:]
+  /// Whether a path that lacks a unit's name is read as a unit or drop-in if it starts like one.
+  var namesUnnamedFiles: Bool = true
+  /// Whether a path may have no units.
+  var mayBeEmpty: Bool = false
   /// Whether the files of networkd, tmpfiles.d and sysusers.d are read too. Quadlets always are, for their services.
   var wantsCompanions: Bool = false
   /// Whether one host is wanted. If that is closed, a directory with units stands for these alone.

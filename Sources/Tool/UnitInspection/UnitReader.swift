@@ -21,7 +21,7 @@ struct UnitReader {
   /// Drop-ins that get another name when they are installed.
   private(set) var leftOut: [LeftOut] = []
   /// The names under which files are installed, by their place.
-  private let installedAs: [String: String]
+  private let installedAs: [String: [String]]
   /// The entries of the directory that another reader has taken.
   private let taken: Set<String>
   private let root: String?
@@ -66,7 +66,7 @@ struct UnitReader {
   /// More files and links than a host has below its unit folders.
   private static let maximum = 1_000_000
   /// systemd refuses larger ones as well (conf-parser.c).
-  private static let maximumBytes = 1 << 20
+  static let maximumBytes = 1 << 20
   /// The layer of units that are only known because links name them: any other directory's count for more.
   static let linkedLayer = UnitSearchPath.system.count
 
@@ -76,7 +76,7 @@ struct UnitReader {
   /// With a root, links are followed inside it.
   init(
     _ registry: SourceRegistry, root: String? = nil, isOfUsers: Bool = false,
-    installedAs: [String: String] = [:], taken: Set<String> = []
+    installedAs: [String: [String]] = [:], taken: Set<String> = []
   ) {
     self.taken = taken
     self.registry = registry
@@ -161,13 +161,15 @@ struct UnitReader {
         let isTop = directory.part.isEmpty
         // What is beside units may be anything, also too large or unreadable.
         func optionalText() -> [UInt8] { (try? open.read(entry.name, limit: Self.maximumBytes)) ?? [] }
-        if let installed = installedAs[directory.place + "/" + entry.name] {
+        if !installedAs.isEmpty, let names = installedAs[directory.place + "/" + entry.name] {
           let text: [UInt8] = try open.read(entry.name, limit: Self.maximumBytes)
           let isBuilt: Bool = UnitSourceNames.hasTemplateSuffix(entry.name)
-          sources.append(
+          sources += names.map {
             Source(
-              name: entry.name, installed: installed, bytes: text,
-              isTemplate: isBuilt || TemplateText.isTemplate(text), isBuilt: isBuilt))
+              name: entry.name, installed: $0, bytes: text,
+              isTemplate: isBuilt || TemplateText.isTemplate(text),
+              isBuilt: isBuilt)
+          }
         } else if root == nil, isTop, let variant = UnitSourceNames.variant(entry.name) {
           // Code, logs and texts about units have such names too.
           let text = optionalText()
@@ -201,7 +203,8 @@ struct UnitReader {
             guard root == nil, error.isLackOfSpace, entry.name.hasSuffix(".swap") else { throw error }
           }
         } else {
-          try take(isTop ? [] : optionalText(), entry.name, in: directory)
+          let isOfInterest = !isTop || UnitName.resembled(by: entry.name) != nil
+          try take(isOfInterest ? optionalText() : [], entry.name, in: directory)
         }
       case .other: break
       }
@@ -215,9 +218,13 @@ struct UnitReader {
     guard !waiting.isEmpty else { return }
     let units: Set<String> = Set(entries.map(\.path))
     var known: Set<String> = units
+    // A file that is installed under several names is one source.
+    var identities: [String: SourceID] = [:]
     for (file, shown) in waiting.sorted(by: { $0.shown < $1.shown }) {
+      let source = identities[shown] ?? registry.register(shown)
+      identities[shown] = source
       let entry: UnitFolderEntry = UnitFolderEntry(
-        path: file.installed, content: .file(file.bytes), source: registry.register(shown),
+        path: file.installed, content: .file(file.bytes), source: source,
         isTemplate: file.isTemplate, isBuilt: file.isBuilt)
       if known.insert(file.installed).inserted {
         entries.append(entry)

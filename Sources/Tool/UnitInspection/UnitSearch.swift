@@ -16,8 +16,8 @@ struct UnitSearch {
   private var open: [(path: String, depth: Int)]
 
   /// Deeper and larger trees are no repositories of units.
-  private static let deepest: Int = 32
-  private static let most: Int = 50_000
+  static let deepest: Int = 32
+  static let most: Int = 50_000
   private static let histories: Set<String> = [".git", ".hg", ".jj", ".svn"]
   /// Where package managers keep what others wrote.
   private static let packages: Set<String> = [".cache", ".tox", ".venv", "node_modules"]

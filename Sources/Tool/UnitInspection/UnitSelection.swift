@@ -162,7 +162,7 @@ public struct UnitSelection: Sendable {
     if let tree = places.tree {
       try folders.add(tree, mayBeEmpty: true)
     } else {
-      for path in places.paths { try folders.add(path) }
+      for path in places.paths { try folders.add(path, mayBeEmpty: places.mayBeEmpty) }
     }
     let set: CompanionSet = folders.companionSet()
     registry = folders.registry

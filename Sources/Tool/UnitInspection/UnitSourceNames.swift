@@ -1,5 +1,6 @@
 internal import Host
 internal import SystemdUnits
+internal import UnitLint
 
 /// The units that files of a repository become although they have other names: templates and variants such as
 /// `web.service.in` and `web.service.debian`, and what a Debian package installs.
@@ -93,12 +94,17 @@ struct UnitSourceNames {
     if file.hasPrefix(".#"), file.count > 18, file.suffix(16).allSatisfy(\.isHexDigit) {
       return folder + file.dropFirst(2).dropLast(16)
     }
-    guard folder.isEmpty, UnitName.resembled(by: file) == nil, !endsLikeUnit(file),
-      let bytes = try? HostFile.read(place, limit: 1 << 20), FileContents.startsUnit(bytes),
-      CompanionReader.kind(ofFile: place) == nil
+    guard folder.isEmpty, !endsLikeUnit(file), let bytes = try? HostFile.read(place, limit: 1 << 20),
+      FileContents.startsUnit(bytes), CompanionReader.kind(ofFile: place) == nil
     else { return nil }
-    let unit: String = FileContents.unitName(for: bytes)
     let installed = withoutTemplateSuffixes(file)
+    if let owner = UnitName.resembled(by: file) {
+      guard variant(file) == nil, UnreadFileAdvice.isDropIn(file, for: owner, containing: bytes) else {
+        return nil
+      }
+      return "\(owner).d/" + (installed.hasSuffix(".conf") ? installed : "override.conf")
+    }
+    let unit: String = FileContents.unitName(for: bytes)
     return installed.hasSuffix(".conf") ? unit + ".d/" + installed : unit
   }
 

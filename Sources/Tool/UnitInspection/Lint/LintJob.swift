@@ -9,13 +9,15 @@ internal import Profiles
 /// Carries out a `LintRequest`: reads, fixes, lints, and then filters the findings.
 struct LintJob {
   private let request: LintRequest
-  private let selection: UnitSelection
+  private let input: LintInput
   private let baseline: Checked<Baseline>
   private let focus: LintFocus?
   private let run: LintRun
   private var filter: FindingFilter
   /// The nodes of whole fleets, which are kept only for the security table.
   private var fleetHosts: [HostUnits] = []
+
+  private var selection: UnitSelection { input.selection }
 
   /// Reads the settings, the units and the baseline.
   ///
@@ -24,23 +26,15 @@ struct LintJob {
     throws(CommandFailure)
   {
     self.request = request
-    var registry = registry
-    var setup = try LintSetup(request, &registry)
-    var places = findings == nil ? request.units : UnitPlaces(profiles: request.units.profiles)
-    places.installedAs = setup.installedAs
-    places.wantsCompanions = true
-    places.takesFleets = true
-    selection = try UnitSelection(places, registry: registry)
-    registry = selection.registry
-    setup.point(into: registry, from: places.tree ?? places.paths.first ?? places.root ?? ".")
-    if let root = places.root {
-      setup.know(RootSurvey.files(of: root, isWhole: !places.isPackage, selection))
-    }
+    let places = findings == nil ? request.units : UnitPlaces(profiles: request.units.profiles)
+    input = try LintInput(request, reading: places, registry: registry)
+    let setup = input.setup
+    var registry = input.selection.registry
     baseline =
       try request.task == .writeBaseline
       ? Checked(nil) : BaselineFile(for: setup).read(registering: &registry)
     if let tree = places.tree {
-      focus = try LintFocus(on: places.paths, within: tree, hosts: selection.hosts)
+      focus = try LintFocus(on: places.paths, within: tree, hosts: input.selection.hosts)
     } else {
       focus = nil
     }
@@ -71,7 +65,8 @@ struct LintJob {
       }
       return answer
     }
-    let reported = try findingsToReport(among: found, in: answer.hosts)
+    let reported = try AnsibleFindings(input: input).loweringErrors(
+      in: try findingsToReport(among: found, in: answer.hosts))
     answer.report.merge(request.provesFixes ? repair.tried(reported, in: answer.hosts) : reported)
     answer.report.merge(baseline.report)
     if focus == nil { answer.report.merge(unusedExceptions) }

@@ -20,7 +20,7 @@ struct LintSetup {
   /// The baseline's file, as it is opened.
   private(set) var baseline: String?
   /// The names under which files are installed, by their absolute path without links.
-  private(set) var installedAs: [String: String] = [:]
+  private(set) var installedAs: [String: [String]] = [:]
   private var report = Report()
   let place: WorkingFolder
   let installation: Installation
@@ -134,7 +134,7 @@ struct LintSetup {
     settings.placeholders = configuration.placeholders
     for (path, name) in configuration.installedAs {
       let found: String = UnitPlaces.place(of: WorkingFolder.parent(of: file) + "/" + path.value)
-      installedAs[found] = name
+      installedAs[found] = [name]
       guard (try? HostFile.status(found))?.kind != .file else { continue }
       report.add(
         Diagnostic(

@@ -71,6 +71,9 @@ public final class SystemPackage: Sendable {
     packagesByUnit[(unit.template ?? unit).description] ?? []
   }
 
+  /// Returns whether any package of the table ships a unit or its template.
+  public static func ships(_ unit: UnitName) -> Bool { !providers(of: unit).isEmpty }
+
   /// Returns whether a package is known to ship a unit that pulls in another.
   public static func isKnown(_ unit: UnitName, toPullIn other: String) -> Bool {
     providers(of: unit).flatMap(\.facts).contains { facts in

@@ -106,7 +106,7 @@ final class Installation {
         doubted.insert(finding)
       }
       guard let unit = finding.unit.flatMap({ UnitName($0) }) else { return }
-      if let owner = project.owner(ofDropIn: name, namedLike: unit), FileContents.isIncomplete(bytes) {
+      if let owner = project.owner(ofDropIn: name, namedLike: unit), UnreadFileAdvice.isIncomplete(bytes) {
         move(span.source, to: "\(owner).d/override.conf")
         doubted.insert(finding)
       }

@@ -46,17 +46,18 @@ enum FileNames {
         Diagnostic(
           isMeant ? unread : copy, "systemd does not read \(entry.path)",
           at: Span(source: entry.source, start: 0, end: 0),
-          help: advice(on: entry.path, like: unit, in: set), unit: entry.path))
+          help: advice(on: entry, like: unit, in: set), unit: entry.path))
     }
     return report
   }
 
-  private static func advice(on file: String, like unit: UnitName, in set: UnitSet) -> String {
-    if file.split(separator: ".").dropFirst(2).contains(where: { $0 == "conf" || $0 == "override" }) {
-      return "if it is a drop-in, install it in \(unit).d, with a name that ends in .conf"
-    }
+  private static func advice(on entry: UnitFolderEntry, like unit: UnitName, in set: UnitSet) -> String {
+    let bytes = if case .file(let bytes) = entry.content { bytes } else { [UInt8]() }
     let isTaken: Bool = set.index(of: unit.description).map { set.units[$0].hasFile } ?? false
-    return isTaken ? "move what is needed of it into \(unit), and remove it" : "rename it to \(unit)"
+    guard isTaken, !UnreadFileAdvice.isNamedLikeDropIn(entry.path) else {
+      return UnreadFileAdvice.advice(on: entry.path, like: unit, containing: bytes)
+    }
+    return "move what is needed of it into \(unit), and remove it"
   }
 
   static let unitRule = UnitRule(
