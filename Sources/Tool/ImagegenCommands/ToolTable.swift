@@ -230,6 +230,7 @@ enum ToolTable {
         "node", .many("NODE"), help: "lint the units generated for this node; for a fleet, the same as --all"),
       OptionSpec(
         "within", .one("DIR"), help: "analyse all of DIR, but report and fix only what involves PATH"),
+      OptionSpec("pre-commit", help: "with --within, skip each PATH that a lint of DIR would not read"),
       OptionSpec("root", .one("DIR"), help: "lint the whole system in DIR"),
       OptionSpec("package", .one("DIR"), help: "lint a package's staging directory"),
       OptionSpec("name", .one("UNIT"), help: "lint the file or standard input under this name"),

@@ -7,7 +7,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-from linter import IMAGEGEN, REPOSITORY, SERVICE, LintCase
+from linter import CONTAINER, IMAGEGEN, REPOSITORY, SERVICE, LintCase
 
 FIXABLE = SERVICE.format("Nice=5 # for now\n")
 COMMIT = "git add --all && git -c user.name=test -c user.email=test@example.com commit --quiet --message=test"
@@ -75,6 +75,35 @@ class Hooks(LintCase):
         self.write({"web.service": FIXABLE, "node_modules/a/a.service": FIXABLE}, fresh=False)
         self.run_hook("node_modules/a/a.service")
         self.assertIn("web.service:5", self.run_hook("panel.service.in", "web.service", status=1))
+
+    def test_the_hook_fails_for_each_file_for_which_lint_fails(self):
+        wrong = "[Service]\nExecStart=/usr/bin/web\nRestrat=always\n"
+        files = {
+            "a/web.service.jinja": wrong, "b/job.service.epp": wrong, "c/db.service.debian": wrong, "d/main.unit": wrong,
+            "e/web.container.tmpl": CONTAINER + "Netwrk=host\n", "f/base.image": "[Image]\nImage=registry.example/a:1\nArc=x\n",
+            "g/web.service.d/a.conf.erb": wrong, "debian/web.tmpfiles": "d /run/web 0999 - - -\n",
+        }
+        self.write(files | {".imagegen.yaml": "lint: {installed-as: {d/main.unit: main.service}}"})
+        self.assertEqual({finding["file"] for finding in self.lint(".") if finding["severity"] == "error"}, set(files))
+        for name in files:
+            self.assertIn(f"{name}:", self.run_hook(name, status=1))
+        self.write({".imagegen.yaml": "lint: {ignor: [SY]}"}, fresh=False)
+        self.assertIn("ignor", self.run_hook(".imagegen.yaml", status=1))
+
+    def test_the_manuals_hook_stops_a_cycle_in_a_file_that_ansible_installs(self):
+        hook = re.search(r"- \{(id: imagegen-lint, .*cycle.*)\}", (REPOSITORY / "docs/lint/ci-and-editors.md").read_text())[1]
+        self.write({
+            "roles/web/tasks/main.yml": "- copy: {src: late.conf, dest: /etc/systemd/system/docker.service.d/late.conf}\n",
+            "roles/web/files/late.conf": "[Unit]\nAfter=web.service\n", "roles/web/files/web.service": after("docker.service")})
+        self.assertIn("ordering cycle", self.run_hook("roles/web/files/late.conf", hook=hook, status=1))
+
+    def test_other_files_are_ignored(self):
+        others = {"README.md": "# Units\n", "notes/example.ini": FIXABLE, "logo.png": b"\x89PNG\0", "latest": "-> nowhere", "-v": ""}
+        self.write(others)
+        self.assertNotIn("read", self.run_hook(*(f"./{name}" for name in others)))
+        self.write({"units/web.service": FIXABLE, "units/.imagegen.yaml": "lint: {ignore: [SY]}"}, fresh=False)
+        self.run_hook("README.md", "notes/example.ini")
+        self.run_hook("README.md", "units/web.service")
 
     def test_only_the_given_files_are_reported_and_fixed(self):
         others = {"b.service": FIXABLE, "vendor/c.service": FIXABLE, "a.service.d/d.conf": "[Service]\nLimitNOFILE=9 # few\n"}

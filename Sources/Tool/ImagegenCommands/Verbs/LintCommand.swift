@@ -8,13 +8,17 @@ internal import UnitInspection
 enum LintCommand {
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
     let arguments = session.arguments
-    let request = try LintRequest(session)
+    var request = try LintRequest(session)
     if let root = arguments.operands.first, arguments.operands.count == 1, RootCheck.isRoot(root) {
       guard !request.units.includesAllNodes else {
         throw .usage(
           "--all cannot be combined with a PXE directory", help: "lint them in separate runs")
       }
       return try await NetworkBoot.lint(session, root: root, request: request)
+    }
+    if arguments.flag("pre-commit") {
+      guard let related = try request.withoutUnrelatedFiles() else { return .done }
+      request = related
     }
     let answer = try request.answer()
     try Console.print(answer.difference)
@@ -53,6 +57,9 @@ extension LintRequest {
         "lint needs a path",
         help: FleetAdvice.help(forLinting: units.profiles, profiles: units.profiles)
           ?? "run `imagegen lint PATH`, or use --all, --node NODE, --root DIR or --package DIR")
+    }
+    if arguments.flag("pre-commit"), arguments.value("within") == nil {
+      throw .usage("--pre-commit needs --within", help: "add `--within .` to read the whole repository")
     }
     if units.includesAllNodes, !units.nodes.isEmpty {
       throw .usage("--all cannot be combined with --node", help: "remove one of them")
