@@ -22,8 +22,10 @@ public struct UnitName: Hashable, Comparable, Sendable, CustomStringConvertible 
   public let description: String
   /// What follows the last dot.
   public let type: UnitType
-  /// Offset of the first `@`, if there is one.
-  private let at: Int?
+  /// Offset of the first `@`, or 0 if there is none. A host may have millions of names, so it takes one byte.
+  private let atOffset: UInt8
+
+  private var at: Int? { atOffset == 0 ? nil : Int(atOffset) }
 
   /// Checks and takes a name: at most 255 bytes, a known type behind the last dot, before it
   /// ASCII letters, digits and `:-_.\`, and a prefix before the first `@`; `nil` for any other text.
@@ -48,7 +50,7 @@ public struct UnitName: Hashable, Comparable, Sendable, CustomStringConvertible 
     if at == 0 { return nil }
     self.description = text
     self.type = type
-    self.at = at
+    atOffset = UInt8(at ?? 0)
   }
 
   // The rest follows from the name.

@@ -19,6 +19,8 @@ public struct UnitSetting: Sendable {
   public let key: SettingKey?
   /// Its directive in the catalogue; `nil` when that section knows none of the name.
   public let directive: DirectiveCatalogue.Row?
+  /// Whether the value runs over several lines of its file.
+  public fileprivate(set) var isContinued: Bool = false
   private let assignmentNumber: UInt32
 
   /// Index of the assignment in the fragment's source; `nil` for generated units.
@@ -32,7 +34,7 @@ public struct UnitFragment: Sendable {
   /// In order.
   public let settings: [UnitSetting]
   /// The bytes, for rules about them; `nil` for generated units.
-  public let source: UnitSource?
+  public private(set) var source: UnitSource?
   /// Where to point for what has no line of its own.
   public let span: Span?
   /// The comments at the top of a generated unit, which has no `source`.
@@ -45,12 +47,14 @@ public struct UnitFragment: Sendable {
     let heads = source.sections.map { (name: $0.name, section: UnitSection(rawValue: $0.name)) }
     settings = source.assignments.enumerated().map { index, assignment in
       let head = assignment.section.map { heads[$0] }
-      return UnitSetting(
+      var setting = UnitSetting(
         head?.name ?? "", head?.section, assignment.key, assignment.value, catalogue,
         source.span(
           assignment.keyRange
             .lowerBound..<max(assignment.valueRange.upperBound, assignment.keyRange.upperBound)),
         index)
+      setting.isContinued = assignment.isContinued
+      return setting
     }
     let start = source.sections.first?.text ?? 0..<0
     span = source.span(start)
@@ -76,6 +80,9 @@ public struct UnitFragment: Sendable {
     span = first
     generatedComments = unit.comments
   }
+
+  /// Frees most of the memory that the file's source takes, at the cost of reading it again when it is used.
+  public mutating func releaseLines() { source?.releaseLines() }
 
   /// The place of a setting's name.
   public func nameSpan(_ setting: UnitSetting) -> Span? {

@@ -155,25 +155,59 @@ public struct UnitSource: Sendable {
   /// The lines with which the build adds lines or drops some, in order.
   public let controls: [Range<Int>]
   /// All of it, in order.
-  public let elements: [Element]
+  public var elements: [Element] { lines.elements }
   /// The sections' heads, in order.
-  public let sections: [Section]
+  public var sections: [Section] { lines.sections }
   /// The settings, in order.
-  public let assignments: [Assignment]
+  public var assignments: [Assignment] { lines.assignments }
+
+  /// What the reader makes of the bytes, which takes four times their memory.
+  private final class Lines: Sendable {
+    let elements: [Element]
+    let sections: [Section]
+    let assignments: [Assignment]
+
+    init(_ reader: UnitSourceReader) {
+      // Copies have no room to spare, where arrays that grew have up to half of theirs.
+      elements = reader.elements.map { $0 }
+      sections = reader.sections
+      assignments = reader.assignments.map { $0 }
+    }
+  }
+
+  private var storedLines: Lines?
+  private var lines: Lines { storedLines ?? Lines(Self.read(bytes, isTemplate: isTemplate)) }
+
+  /// The size above which reading a file again for each of its findings would take too long.
+  private static let rereadLimit: Int = 4096
 
   /// Reads a file as systemd 252 to 257 do (systemd.syntax(7)); nothing is refused here. Of a template, lines that only
   /// steer the build are comments.
   public init(_ bytes: [UInt8], source: SourceID, isTemplate: Bool = false) {
-    var reader = UnitSourceReader(bytes, isTemplate: isTemplate)
-    reader.read()
+    let reader = Self.read(bytes, isTemplate: isTemplate)
     self.source = source
     self.bytes = bytes
     self.isTemplate = isTemplate
     controls = reader.controls
-    // Copies have no room to spare, where arrays that grew have up to half of theirs.
-    elements = reader.elements.map { $0 }
-    sections = reader.sections
-    assignments = reader.assignments.map { $0 }
+    storedLines = Lines(reader)
+  }
+
+  /// Frees the lines of a short file. Each use of them then reads the bytes again.
+  mutating func releaseLines() {
+    if bytes.count <= Self.rereadLimit { storedLines = nil }
+  }
+
+  /// Returns the same file with its lines in memory, for code that uses them several times.
+  public func withLines() -> UnitSource {
+    var copy = self
+    copy.storedLines = lines
+    return copy
+  }
+
+  private static func read(_ bytes: [UInt8], isTemplate: Bool) -> UnitSourceReader {
+    var reader = UnitSourceReader(bytes, isTemplate: isTemplate)
+    reader.read()
+    return reader
   }
 
   /// Whether the build adds lines or drops some.

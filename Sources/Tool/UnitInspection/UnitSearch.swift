@@ -62,7 +62,9 @@ struct UnitSearch {
       hasUnits = hasUnits || isBeside
       switch entry.kind {
       case .directory where Self.packages.contains(entry.name): leftOut.append(LeftOut(path, .packages))
-      case .directory where Self.isPartOfUnit(entry.name): hasUnits = hasUnits || Self.hasDropIns(path)
+      case .directory where Self.isPartOfUnit(entry.name):
+        // The top directory is read anyway.
+        hasUnits = hasUnits || depth > 0 && Self.hasDropIns(path)
       case .directory where depth >= Self.deepest: leftOut.append(LeftOut(path, .beyondLimit))
       case .directory: open.append((path, depth + 1))
       case .link where UnitName(entry.name) != nil:

@@ -60,6 +60,8 @@ struct GraphBuilder {
   mutating func replaceDefaultDependencies(of nodes: Set<Int32>, byAdding facts: [DependencyFacts]) {
     var isChanged = [Bool](repeating: false, count: graph.nodes.count)
     for node in nodes { isChanged[Int(node)] = true }
+    // The copy would otherwise double its capacity for the first dependency that is added.
+    graph.edges.reserveCapacity(graph.edges.count + 32 * facts.count)
     graph.edges.removeAll { isChanged[Int($0.owner)] && $0.origin == .standard }
     for edge in graph.edges
     where isChanged[Int(edge.from)] || isChanged[Int(edge.to)]

@@ -26,6 +26,12 @@ public enum NameLikeness {
 
   /// The same as for units, for words such as names of files.
   public static func isMisspelt(_ name: String, for other: String) -> Bool {
+    // Names that start with different letters are never alike, and most pairs end here.
+    if let first = name.utf8.first, let second = other.utf8.first, first != second,
+      ![first, second].contains(where: "-_.".utf8.contains)
+    {
+      return false
+    }
     let (words, others) = (words(of: name), words(of: other))
     guard words.count == others.count else { return words.joined() == others.joined() }
     let pairs = zip(words, others).filter { $0 != $1 }

@@ -102,6 +102,8 @@ public struct StockKnowledge: Sendable {
 
   /// All names, in order: what a misspelt one may have been meant to be.
   public let names: [String]
+  /// The same for each type of unit.
+  public let namesByType: [UnitType: [String]]
   /// Those of targets.
   let targets: [UnitName]
   private let source: String
@@ -115,7 +117,9 @@ public struct StockKnowledge: Sendable {
     aliases = reader.aliases
     isClosed = table.isEmpty
     names = (Array(reader.facts.keys) + Array(reader.aliases.keys)).sorted()
-    targets = names.compactMap { UnitName($0) }.filter { $0.type == .target }
+    let byType = Dictionary(grouping: names.compactMap { UnitName($0) }, by: \.type)
+    namesByType = byType.mapValues { $0.map(\.description) }
+    targets = byType[.target] ?? []
     var builder = GraphBuilder(
       stockFacts: reader.facts, aliases: reader.aliases, manager: manager, isClosed: table.isEmpty)
     builder.build(stock: reader.facts.sorted { $0.key < $1.key }.map(\.value))

@@ -80,12 +80,17 @@ public struct DependencyEdge: Hashable, Sendable {
   public let from: Int32
   /// The unit that it names.
   public let to: Int32
-  /// What it asks.
-  public let kind: DependencyKind
-  /// Why it is there.
-  public let origin: Origin
   /// The unit whose file or type it comes from.
   public let owner: Int32
+  // The small properties come last, so that they leave no gaps.
+  /// Why it is there.
+  public let origin: Origin
+  /// What it asks.
+  public let kind: DependencyKind
+
+  init(from: Int32, to: Int32, kind: DependencyKind, origin: Origin, owner: Int32) {
+    (self.from, self.to, self.kind, self.origin, self.owner) = (from, to, kind, origin, owner)
+  }
 
   /// The unit that an ordering dependency starts first; `nil` for other dependencies.
   public var earlier: Int32? {

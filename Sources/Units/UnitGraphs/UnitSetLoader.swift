@@ -19,6 +19,10 @@ struct UnitSetLoader {
   /// By the folder's name without `.d`, which is a unit's name, a prefix's or a type's.
   private var dropIns: [String: [UnitFragment]] = [:]
   private var hiddenPairs = Set<[SourceID]>()
+  /// Whether there are so many files that their memory matters more than the time to read each twice.
+  private var savesMemory: Bool = false
+
+  private static let entriesThatSaveMemory: Int = 50_000
 
   /// The folders with drop-ins, in order of name.
   var dropInFolders: [DropInFolder] {
@@ -27,8 +31,11 @@ struct UnitSetLoader {
 
   /// Takes the entries in order of precedence, so that the first of a name wins.
   mutating func load(_ entries: [UnitFolderEntry]) {
-    let ordered = entries.sorted { ($0.layer, $0.path) < ($1.layer, $1.path) }
-    for entry in ordered { load(entry) }
+    savesMemory = entries.count >= Self.entriesThatSaveMemory
+    let order = entries.indices.sorted {
+      (entries[$0].layer, entries[$0].path) < (entries[$1].layer, entries[$1].path)
+    }
+    for index in order { load(entries[index]) }
   }
 
   mutating func add(generated file: UnitFile) {
@@ -75,6 +82,7 @@ struct UnitSetLoader {
     case .file(let bytes):
       files[name] = UnitFragment(
         path: entry.path, source: UnitSource(bytes, source: entry.source, isTemplate: entry.isTemplate))
+      if savesMemory { files[name]?.releaseLines() }
     case .link(let path):
       if path == "/dev/null" {
         masked.insert(name)

@@ -154,7 +154,9 @@ extension KnownFiles {
   /// Adds the units that a file of rules of udev(7) starts.
   public mutating func add(udevRules bytes: [UInt8]) {
     for line in bytes.split(separator: 0x0a) where line.first != UInt8(ascii: "#") {
-      var rest = String(decoding: line, as: UTF8.self)[...]
+      let text = String(decoding: line, as: UTF8.self)
+      guard text.utf8.contains(run: "ENV{SYSTEMD_".utf8) else { continue }
+      var rest = text[...]
       while let key = rest.firstRange(of: "ENV{SYSTEMD_") {
         rest = rest[key.upperBound...]
         let parts = rest.split(separator: "\"", maxSplits: 2, omittingEmptySubsequences: false)

@@ -73,7 +73,7 @@ struct LintChecks {
       guard context.isAsked(fragment) else { continue }
       if let source = fragment.source {
         guard seen.insert(source.source).inserted else { continue }
-        let item = FileCase(context: context, unit: unit, fragment: fragment, source: source)
+        let item = FileCase(context: context, unit: unit, fragment: fragment, source: source.withLines())
         for check in file { check.run(item, &report) }
       }
       for number in index..<end {

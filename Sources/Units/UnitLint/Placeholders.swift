@@ -115,6 +115,7 @@ extension UnitSource {
 
   /// Whether a line comes after a setting that no build continues. In another branch, `--port=1` may well continue one.
   fileprivate func followsEndedSetting(_ offset: Int) -> Bool {
+    let assignments = assignments
     let next = assignments.partitioningIndex { $0.keyRange.lowerBound >= offset }
     guard next > 0 else { return false }
     let former = assignments[next - 1]

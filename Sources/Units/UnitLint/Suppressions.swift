@@ -65,6 +65,8 @@ struct Suppressions {
   private init(_ source: UnitSource, unit: String) {
     self.source = source
     self.unit = unit
+    guard source.bytes.contains(where: { $0 == UInt8(ascii: "#") || $0 == UInt8(ascii: ";") }) else { return }
+    let source = source.withLines()
     // Comments stand in front of what they cover: from the end, the last element seen is that.
     var next: Range<Int>?
     for element in source.elements.reversed() {

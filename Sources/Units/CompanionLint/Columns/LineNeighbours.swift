@@ -140,16 +140,16 @@ extension Findings {
     var paths: [String] = []
     for unit in units.units {
       for setting in unit.settings {
-        let words: [String] = UnitWords.names(
-          Specifiers.expandNames(setting.value, for: unit.name) ?? setting.value)
-        if setting.key == .runtimeDirectory {
-          paths += words
-        } else if setting.kind == .listen || setting.key == .wherePath || setting.key == .temporaryFileSystem
+        let mayNamePath =
+          setting.kind == .listen || setting.key == .wherePath || setting.key == .temporaryFileSystem
           || setting.key == .bindPaths
-          || setting.kind == .exec && ["mkdir", "install"].contains(where: setting.value.contains)
-        {
-          paths += words.flatMap { $0.split { " :".contains($0) } }.compactMap { inRun(String($0)) }
-        }
+          || setting.kind == .exec
+            && ["mkdir", "install"].contains { setting.value.utf8.contains(run: $0.utf8) }
+        guard mayNamePath || setting.key == .runtimeDirectory else { continue }
+        let words = UnitWords.names(Specifiers.expandNames(setting.value, for: unit.name) ?? setting.value)
+        paths +=
+          mayNamePath
+          ? words.flatMap { $0.split { " :".contains($0) } }.compactMap { inRun(String($0)) } : words
       }
     }
     return Set(paths.map { $0.prefix { $0 != "/" && $0 != ":" } })

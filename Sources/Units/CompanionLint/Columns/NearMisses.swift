@@ -58,7 +58,7 @@ extension Findings {
     guard !own.flatMap(unit.values).flatMap(UnitWords.plain).contains(where: { path.hasSuffix("/" + $0) })
     else { return }
     let near = set.paths.filter { other, _ in
-      let others: [Substring] = other.split(separator: "/")
+      let others = other.pieces(at: "/")
       let pairs = zip(parts, others).filter { $0 != $1 }
       return others.count == parts.count && pairs.count == 1
         && NameLikeness.isMisspelt(String(pairs[0].0), for: String(pairs[0].1))

@@ -34,6 +34,8 @@ public struct SampledGrammar: Sendable {
   public private(set) var shapes: Set<Shape> = []
   private(set) var numbers: ClosedRange<Int>?
   public private(set) var words: [String] = []
+  /// Whether a value is one of a few words, or a list of them.
+  private(set) var isChoice: Bool = false
 
   init(_ row: ArraySlice<String>) {
     for word in row {
@@ -47,16 +49,13 @@ public struct SampledGrammar: Sendable {
         numbers = min(first, numbers?.lowerBound ?? first)...max(last, numbers?.upperBound ?? last)
       }
     }
+    isChoice =
+      (!words.isEmpty || shapes.contains(.boolean)) && (numbers?.upperBound ?? 0 < 2 || words.count > 2)
+      && shapes.isSubset(of: [.boolean, .empty, .spaces, .quoted, .unclosed, .comment])
   }
 
   /// Free text, or a key that systemd no longer reads.
   public var takesAnything: Bool { shapes.isSuperset(of: [.word, .quantity, .brokenPrefix, .mac, .comment]) }
-
-  /// Whether a value is one of a few words, or a list of them.
-  var isChoice: Bool {
-    (!words.isEmpty || shapes.contains(.boolean)) && (numbers?.upperBound ?? 0 < 2 || words.count > 2)
-      && shapes.isSubset(of: [.boolean, .empty, .spaces, .quoted, .unclosed, .comment])
-  }
 
   /// For a choice.
   func isChosen(_ value: String) -> Bool {

@@ -148,10 +148,8 @@ extension LintContext {
   func nearestUnit(to name: UnitName) -> String? {
     if isOpen { return stock.isOfSystemOnly(name) ? nil : stock.meant(by: name, in: set)?.description }
     guard name.prefix.utf8.count >= 4 else { return nil }
-    let suffix = "." + name.type.rawValue
-    let own = ownNames[name.type, default: []]
-    return SpellingHints.nearest(
-      to: name.description, among: [own, stock.names.filter { $0.hasSuffix(suffix) }].joined())
+    let candidates = ownNames[name.type, default: []] + stock.namesByType[name.type, default: []]
+    return SpellingHints.nearest(to: name.description, among: candidates)
   }
 }
 

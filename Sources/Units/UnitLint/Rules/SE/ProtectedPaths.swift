@@ -1,3 +1,4 @@
+import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
@@ -30,7 +31,7 @@ struct ProtectedPaths {
 
   /// A path without repeated slashes, and without one at its end.
   static func plain(_ path: String) -> String {
-    (path.hasPrefix("/") ? "/" : "") + path.split(separator: "/").joined(separator: "/")
+    (path.hasPrefix("/") ? "/" : "") + path.pieces(at: "/").joined(separator: "/")
   }
 
   private static let keys: [SettingKey] = [

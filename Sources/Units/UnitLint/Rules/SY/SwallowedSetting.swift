@@ -15,9 +15,9 @@ enum SwallowedSetting {
   static let unitRule = UnitRule(
     rule, traits: [.restsOnKeptWords, .restsOnContinuedLines],
     .setting { item, report in
-      guard item.setting.kind != .string, item.setting.value.utf8.contains(UInt8(ascii: "=")),
-        let source = item.fragment.source, let number = item.setting.assignment,
-        source.assignments[number].isContinued
+      guard item.setting.isContinued, item.setting.kind != .string,
+        item.setting.value.utf8.contains(UInt8(ascii: "=")),
+        let source = item.fragment.source?.withLines(), let number = item.setting.assignment
       else { return }
       let assignment = source.assignments[number]
       let words = UnitWords.split(item.setting.value, .names).words

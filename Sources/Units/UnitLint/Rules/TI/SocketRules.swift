@@ -128,7 +128,8 @@ enum SocketRules {
     guard !byPlace.isEmpty else { return }
     for unit in context.set.units where unit.name.type == .service && !unit.isMasked && context.isAsked(unit)
     {
-      for index in unit.indices(of: .execStart) where unit.settings[index].value.contains("-listen") {
+      for index in unit.indices(of: .execStart)
+      where unit.settings[index].value.utf8.contains(run: "-listen".utf8) {
         let item = UnitCase(context, unit)
         let words = unit.commands(at: index).first?.arguments.map(\.text) ?? []
         for (place, word) in words.enumerated() {
