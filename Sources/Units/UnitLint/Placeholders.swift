@@ -61,6 +61,16 @@ struct Placeholders: Sendable {
     return !areIn(line.key, line.value, of: source) || mayBeDirective && Self.holds(rule, forAny: line.value)
   }
 
+  /// Returns whether a line lists the same units in every build, besides those that its placeholders add.
+  func keepsUnitNames(at span: Span, in source: UnitSource) -> Bool {
+    guard !source.isPartial, let line = source.assignment(at: span), !TemplateLines.hasStatement(line.value)
+    else {
+      return false
+    }
+    let kept = Set(UnitWords.plain(TemplateLines.masked(line.value)))
+    return UnitWords.plain(line.value).allSatisfy { kept.contains($0) || UnitName($0) == nil }
+  }
+
   /// `{name}` as a word of its own, which only a command or a variable may mean as it is.
   private static func hasBracedWord(_ name: String, _ value: String) -> Bool {
     guard value.utf8.contains(UInt8(ascii: "{")),

@@ -29,6 +29,7 @@ struct Verdicts {
     guard let (rule, entry) = UnitLintRules.byCode[finding.code], context.runs(rule) else { return false }
     guard let span = finding.span, let source = files[span.source]?.source else { return true }
     return context.placeholders.leave(span, of: entry, in: source)
+      || finding.isOrderingCycle && context.placeholders.keepsUnitNames(at: span, in: source)
   }
 
   /// It comes after the suppressions, which a run that reads more may need.
@@ -84,6 +85,10 @@ struct Verdicts {
     guard let (rule, entry) = UnitLintRules.byCode[finding.code], let span = finding.span,
       let (source, unit) = files[span.source]
     else { return context.settings.weighed(finding, of: UnitLintRules.byCode[finding.code]?.rule) }
+    // The line of such a cycle has placeholders beside the names that cause it.
+    if finding.isOrderingCycle, !context.placeholders.leave(span, of: entry, in: source) {
+      finding.severity = min(finding.severity, .warning)
+    }
     let setting: SettingHint? =
       context.settings.isInstalled
       ? nil

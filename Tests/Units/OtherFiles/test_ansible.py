@@ -24,6 +24,7 @@ class Tasks(LintCase):
             "block": f"---\n- when: x\n  block:\n  - template: {{src: override.conf.j2, dest: {DESTINATION}}}\n...\n",
             "anchors and tags": "- &first {debug: {msg: !unsafe '{{'}}\n- <<: *first\n  name: a\n  name: b\n" + TASK,
             "loop": f"- template: {{src: '{{{{ item }}}}.j2', dest: '{UNITS}/docker.service.d/{{{{item}}}}'}}\n  loop: [override.conf]\n",
+            "named loop": TASK.replace("override.conf.j2", "'{{ file }}'") + "  loop: [override.conf.j2]\n  loop_control: {loop_var: file}\n",
             "loop of mappings": "- template: {src: '{{ item.from }}', dest: '{{ item.to }}'}\n"
                                 f"  with_items: [{{from: override.conf.j2, to: {DESTINATION}}}]\n",
             "variable directory": TASK.replace(UNITS, '"{{ unit_directory }}').replace(".conf\n", '.conf"\n'),
@@ -37,6 +38,17 @@ class Tasks(LintCase):
         play = f"- hosts: all\n  tasks:\n  - copy: {{src: systemd/override.conf, dest: {UNITS}/docker.service.d/}}\n"
         for file in ("files/systemd/override.conf", "systemd/override.conf"):
             self.assertEqual(self.claims({"site.yaml": play, file: WRONG}), [("SY001", "warning", "docker.service")])
+
+    def test_the_files_of_a_copied_directory_are_read(self):
+        files = {TASKS: f"- copy: {{src: docker/, dest: {UNITS}/docker.service.d}}\n", "roles/app/files/docker/a.conf": WRONG}
+        self.assertEqual(self.claims(files), [("SY001", "warning", "docker.service")])
+
+    def test_roles_that_install_a_drop_in_of_the_same_name_still_meet(self):
+        files = {}
+        for role, other in [("app", "db"), ("db", "app")]:
+            files |= {TASKS.replace("app", role): TASK, OVERRIDE.replace("app", role): "[Service]\nNice=5\n",
+                      f"roles/{role}/templates/{role}.service": SERVICE.format("").replace("Description=Web", f"After={other}.service")}
+        self.assertEqual([claim[0] for claim in self.claims(files)], ["GR002"])
 
     def test_other_destinations_are_left_alone(self):
         for kind, text in {

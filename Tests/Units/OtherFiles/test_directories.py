@@ -54,6 +54,12 @@ class Findings(LintCase):
         files = {"data/api.service": API, "systemd/user/queue.service": QUEUE}
         self.assertEqual(self.found({name: text.replace("multi-user", "graphical-session") for name, text in files.items()}), ["GR002"])
 
+    def test_a_placeholder_does_not_hide_the_names_beside_it(self):
+        for line, expected in [("After=api.service {{ data }}.mount", ["warning"]), ("After={{ api.service }}", []),
+                               ("After={% if late %} api.service {% endif %}", [])]:
+            self.write({"api.service": API, "queue.service.j2": unit(line)})
+            self.assertEqual([one["severity"] for one in self.lint(".", "--select", "GR002")], expected, line)
+
     def test_no_error_comes_or_goes(self):
         self.write({**CYCLE, ".imagegen.yaml": "lint:\n  severity: {GR002: error}\n"})
         runs = [["."], [".", "--fail-on", "warning"], ["a", "b"]]
@@ -138,6 +144,17 @@ class Copies(LintCase):
         alone = self.claims(".", "site")
         self.write(below("site/backup", CYCLE), fresh=False)
         self.assertLess(alone, self.claims(".", "site"))
+
+    def test_copies_of_each_role_remove_no_cycle(self):
+        for suffix in ("_backup", ".old", "_staging"):
+            copies = {name.replace("/", suffix + "/"): text for name, text in CYCLE.items()}
+            self.assertEqual(self.found(below("roles", CYCLE | copies)), ["GR002"] * 2, suffix)
+
+    def test_the_names_in_the_settings_of_a_subdirectory_apply_from_above(self):
+        self.write(below("prod", {
+            "a/api.service": API, "b/queue.service": unit(), "b/late.conf": "[Unit]\nAfter=api.service\n",
+            ".imagegen.yaml": "lint: {installed-as: {b/late.conf: queue.service.d/late.conf}}"}))
+        self.assertEqual([self.codes(path) for path in ("prod", ".")], [["GR002"]] * 2)
 
     def test_environments_are_not_joined(self):
         production = {"a/api.service": API, "b/queue.service": unit(), "c/mail.service": unit("After=queue.service")}

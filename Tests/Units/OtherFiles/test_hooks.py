@@ -95,7 +95,15 @@ class Hooks(LintCase):
         self.write({
             "roles/web/tasks/main.yml": "- copy: {src: late.conf, dest: /etc/systemd/system/docker.service.d/late.conf}\n",
             "roles/web/files/late.conf": "[Unit]\nAfter=web.service\n", "roles/web/files/web.service": after("docker.service")})
-        self.assertIn("ordering cycle", self.run_hook("roles/web/files/late.conf", hook=hook, status=1))
+        for staged in ("roles/web/files/late.conf", "roles/web/tasks/main.yml"):
+            self.assertIn("ordering cycle", self.run_hook(staged, hook=hook, status=1))
+
+    def test_a_file_that_starts_the_units_of_a_cycle_is_involved(self):
+        latent = {"a.service": after("b.service"), "b.service": after("a.service").split("[Install]")[0], "web.service": SERVICE.format("")}
+        for starter, text in [("all.service", after("x").replace("After=x", "Wants=b.service")), ("default.target.wants/b.service", "-> ../b.service")]:
+            self.write(latent | {starter: text})
+            self.assertIn("error[GR002]", self.run_hook(starter, status=1))
+            self.assertNotIn("GR002", self.run_hook("web.service"))
 
     def test_other_files_are_ignored(self):
         others = {"README.md": "# Units\n", "notes/example.ini": FIXABLE, "logo.png": b"\x89PNG\0", "latest": "-> nowhere", "-v": ""}

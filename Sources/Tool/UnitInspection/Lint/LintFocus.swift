@@ -1,5 +1,6 @@
 internal import Diagnostics
 internal import Host
+internal import UnitGraphs
 internal import UnitLint
 
 /// The files of a tree that `lint --within` reports on and fixes. The whole tree decides what is found.
@@ -9,9 +10,13 @@ struct LintFocus {
   private let treeSources: Set<SourceID>
 
   /// Refuses a path that does not exist or is outside the tree. A file that the tree's lint leaves out is no error.
-  init(on paths: [String], within tree: String, hosts: [HostUnits]) throws(CommandFailure) {
+  ///
+  /// - Parameter installed: The places of the files to which the paths give their names, as a playbook does.
+  init(on paths: [String], and installed: [String], within tree: String, hosts: [HostUnits])
+    throws(CommandFailure)
+  {
     let top = HostFile.real(tree)
-    var files = Set<String>()
+    var files = Set(installed)
     var directories: [String] = []
     for path in paths {
       let status: FileStatus?
@@ -50,12 +55,34 @@ struct LintFocus {
     }
   }
 
-  /// Returns the findings of the whole tree that involve a named file.
+  /// Returns the findings of the whole tree that involve a named file, and the cycles that it causes.
   func filter(_ report: Report, in hosts: [HostUnits], run: LintRun) -> Report {
     guard !report.diagnostics.allSatisfy(pointsToNamedFile) else { return report }
     // A drop-in may cause a finding in its unit's file, and a unit may be in a cycle by its defaults alone.
     let caused = Set(run.findings(in: narrow(hosts)).found.diagnostics.flatMap(Self.claims))
-    return report.filter { pointsToNamedFile($0) || !caused.isDisjoint(with: Self.claims(of: $0)) }
+    let isInvolved = { pointsToNamedFile($0) || !caused.isDisjoint(with: Self.claims(of: $0)) }
+    guard report.diagnostics.contains(where: { $0.isOrderingCycle && !isInvolved($0) }) else {
+      return report.filter(isInvolved)
+    }
+    // A unit or a link may close a cycle of other units by starting them.
+    let others = run.findings(in: removingNamedFiles(from: hosts)).found.diagnostics.filter(\.isOrderingCycle)
+    let remaining = Dictionary(
+      others.map { (Set($0.related.map(\.message)), $0.severity) }, uniquingKeysWith: max)
+    return report.filter { finding in
+      isInvolved(finding)
+        || finding.isOrderingCycle
+          && remaining[Set(finding.related.map(\.message))].map { $0 < finding.severity } ?? true
+    }
+  }
+
+  private func removingNamedFiles(from hosts: [HostUnits]) -> [HostUnits] {
+    hosts.map { host in
+      var host = host
+      if host.files.entries.contains(where: { sources.contains($0.source) }) {
+        host.files.entries.removeAll { sources.contains($0.source) }
+      }
+      return host
+    }
   }
 
   /// A finding outside the tree's units, such as one in a profile, is never left out.

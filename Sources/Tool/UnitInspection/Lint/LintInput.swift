@@ -5,9 +5,9 @@ internal import Host
 struct LintInput {
   let setup: LintSetup
   let selection: UnitSelection
-  /// Where the units are, with the names from `installed-as` but without those from Ansible.
+  /// Where the units are, with the names from `installed-as` but without the inferred ones.
   let places: UnitPlaces
-  let ansible: AnsibleNames
+  let inferred: InferredNames
 
   /// - Parameter requested: Where the units are, which is usually what the request says.
   init(_ request: LintRequest, reading requested: UnitPlaces, registry: SourceRegistry) throws(CommandFailure)
@@ -19,8 +19,8 @@ struct LintInput {
     places.wantsCompanions = true
     places.takesFleets = true
     self.places = places
-    ansible = AnsibleNames(for: places.tree.map { [$0] } ?? places.paths)
-    places.installedAs.merge(ansible.names) { configured, _ in configured }
+    inferred = InferredNames(for: places.tree.map { [$0] } ?? places.paths, besides: setup.installedAs)
+    places.installedAs.merge(inferred.names) { configured, _ in configured }
     selection = try UnitSelection(places, registry: registry)
     setup.point(into: selection.registry, from: places.tree ?? places.paths.first ?? places.root ?? ".")
     if let root = places.root {

@@ -34,7 +34,9 @@ struct LintJob {
       try request.task == .writeBaseline
       ? Checked(nil) : BaselineFile(for: setup).read(registering: &registry)
     if let tree = places.tree {
-      focus = try LintFocus(on: places.paths, within: tree, hosts: input.selection.hosts)
+      focus = try LintFocus(
+        on: places.paths, and: input.inferred.files(namedIn: places.paths), within: tree,
+        hosts: input.selection.hosts)
     } else {
       focus = nil
     }
@@ -65,7 +67,7 @@ struct LintJob {
       }
       return answer
     }
-    let reported = try AnsibleFindings(input: input).loweringErrors(
+    let reported = try InferredNameFindings(input: input).loweringErrors(
       in: try findingsToReport(among: found, in: answer.hosts))
     answer.report.merge(request.provesFixes ? repair.tried(reported, in: answer.hosts) : reported)
     answer.report.merge(baseline.report)

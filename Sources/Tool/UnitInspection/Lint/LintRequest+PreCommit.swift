@@ -32,7 +32,7 @@ extension LintRequest {
     return units.hasNodes ? request : nil
   }
 
-  /// Returns the files that are linted, the settings, and the files that are left out although they are named like units.
+  /// Returns the files that are linted or give them names, the settings, and the files that are left out although they are named like units.
   private static func placesOfRelatedFiles(in input: LintInput) -> Set<String> {
     var paths = input.selection.hosts.flatMap { host in
       host.sources.filter(\.isAsked).flatMap {
@@ -40,6 +40,7 @@ extension LintRequest {
       }
     }
     paths += [input.setup.folder.map { $0 + "/" + LintConfiguration.fileName }, input.setup.baseline]
+    paths += input.inferred.origins.values.joined().map(Optional.some)
     paths += input.selection.leftOut.map(\.path).filter { path in
       path.pieces(at: "/").last.flatMap { UnitName.resembled(by: String($0)) } != nil
     }

@@ -26,7 +26,7 @@ struct DirectoryTrees {
       (sharedCount...path.count).map { length in
         let tree = numbers[path[sharedCount..<length]] ?? numbers.count
         numbers[path[sharedCount..<length]] = tree
-        let isInCopy = path.indices[length...].contains { CopiedDirectory.isCopy(at: $0, of: path) }
+        let isInCopy = path[length...].contains(where: CopiedDirectory.isNameOfCopy)
         return (tree, Distance(isInCopy: isInCopy, depth: path.count - length))
       }
     }

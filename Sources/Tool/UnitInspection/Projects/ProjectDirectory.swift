@@ -1,3 +1,4 @@
+internal import Diagnostics
 internal import Host
 internal import SystemdUnits
 internal import UnitGraphs
@@ -31,7 +32,7 @@ struct ProjectDirectory {
     manager = host.stock.manager == .user ? .user : isLikelyUser ? .likelyUser : .system
     let paths: [String] = host.files.entries.filter { $0.layer < UnitReader.linkedLayer }.map(\.path)
     files = Set(paths.filter { UnitName($0) != nil })
-      .union(set.dropInFolders.flatMap(\.fragments).map(\.path))
+      .union(set.dropInFolders.flatMap(\.fragments).filter { !Self.isRenamed($0, in: host) }.map(\.path))
     for unit in set.units {
       if files.contains(unit.name.description) { provided.insert(unit.name.description) }
       provided.formUnion(unit.aliases.map(\.description))
@@ -50,6 +51,13 @@ struct ProjectDirectory {
       name(link.dependency.description)
     }
     named.subtract(provided)
+  }
+
+  /// Returns whether a drop-in gets its name when it is installed. Roles often choose the same one, `override.conf`, which
+  /// does not show that they are for different hosts.
+  private static func isRenamed(_ dropIn: UnitFragment, in host: HostUnits) -> Bool {
+    guard let path = dropIn.source.flatMap({ host.registry.path(of: $0.source) }) else { return false }
+    return path.pieces(at: "/").dropLast().last?.hasSuffix(".d") != true
   }
 
   /// The instance may be a specifier, with which the word is not a valid name yet.

@@ -49,7 +49,18 @@ struct ProjectLayout {
     let named = directories[index].named
     let names = Array(named) + (includingMisspelt ? named.flatMap(meantNames(for:)) : [])
     let nearest = names.compactMap { nearestProviders(of: $0, around: index)?.directories }
-    return Set(nearest.filter { $0.count == 1 }.joined()).filter { !isRival($0, of: index) }.sorted()
+    return Set(nearest.compactMap { mostAlike(to: index, among: $0) }).sorted()
+  }
+
+  /// Returns the one of some equally near directories whose path ends like another's, as `db_staging` does for
+  /// `web_staging`. Of several, it is the one with the shortest path.
+  private func mostAlike(to index: Int, among candidates: [Int]) -> Int? {
+    let own = directories[index].path.utf8.reversed()
+    let ranks = candidates.prefix(Self.candidateLimit).filter { !isRival($0, of: index) }.map { candidate in
+      let path = directories[candidate].path.utf8
+      return (-zip(own, path.reversed()).prefix { $0 == $1 }.count, path.count, candidate)
+    }
+    return ranks.min(by: <)?.2
   }
 
   /// Returns the directories that name a unit of one, the nearest first, and at most `limit` for each unit and tree.

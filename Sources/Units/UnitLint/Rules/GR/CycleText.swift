@@ -108,7 +108,10 @@ struct CycleText {
     for edge in cycle.edges where edge.origin.word == "file" && isOwn(edge) { ways.append(removal(of: edge)) }
     for edge in cycle.edges where isStandard(edge) && isOwn(edge) {
       let owner = context.graph.nodes[Int(edge.owner)].name
-      ways.append("set DefaultDependencies=no in \(owner) to make it an early-boot unit")
+      let purpose =
+        cycle.occasion == .start
+        ? " to make it an early-boot unit" : ", with Conflicts=shutdown.target and Before=shutdown.target"
+      ways.append("set DefaultDependencies=no in \(owner)\(purpose)")
     }
     var seen = Set<String>()
     let different = ways.filter { seen.insert($0).inserted }

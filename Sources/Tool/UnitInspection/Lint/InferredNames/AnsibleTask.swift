@@ -1,4 +1,5 @@
 internal import Diagnostics
+internal import Host
 internal import Profiles
 internal import SystemdUnits
 internal import YAMLSources
@@ -22,13 +23,48 @@ struct AnsibleTask {
     }
   }
 
-  /// The file's name in a directory of units, or `nil` if the destination is elsewhere or the name has a variable.
-  var installedName: String? {
-    var components = destination.pieces(at: "/").map(String.init)
-    let last = components.last ?? ""
-    if destination.hasSuffix("/") || last.hasSuffix(".d") || ["system", "user"].contains(last) {
-      components += source.pieces(at: "/").suffix(1).map(String.init)
+  /// Returns the files that the task installs as units or drop-ins, with their names in a directory of units.
+  func installedFiles(forTaskFile taskFile: String) -> [(path: String, name: String)] {
+    guard destination.contains("systemd/") || destination.hasPrefix("{{"),
+      let path = findSource(from: taskFile)
+    else {
+      return []
     }
+    let sourceName = path.pieces(at: "/").last.map(String.init) ?? ""
+    guard (try? HostFile.status(HostFile.real(path)))?.kind == .directory else {
+      let last = destination.pieces(at: "/").last ?? ""
+      let isDirectory =
+        destination.hasSuffix("/") || last.hasSuffix(".d") || ["system", "user"].contains(last)
+      return Self.installedName(at: isDirectory ? destination + "/" + sourceName : destination).map {
+        [(path, $0)]
+      } ?? []
+    }
+    // Without a slash at its end, the directory itself is copied.
+    let directory = source.hasSuffix("/") ? destination : destination + "/" + sourceName
+    return ((try? HostFile.list(path)) ?? []).compactMap { entry in
+      Self.installedName(at: directory + "/" + entry.name).map { (path + "/" + entry.name, $0) }
+    }
+  }
+
+  /// Returns the first path that exists among those that Ansible tries.
+  private func findSource(from taskFile: String) -> String? {
+    guard !source.hasPrefix("/") else { return nil }
+    let directory = WorkingFolder.parent(of: taskFile)
+    let role = WorkingFolder.parent(ofLast: ["tasks", "handlers"], in: directory)
+    let playbookDirectory = role.map { WorkingFolder.parent(ofLast: ["roles"], in: $0) ?? $0 } ?? directory
+    var candidates = [role, directory, playbookDirectory].compactMap(\.self).flatMap {
+      ["\($0)/\(searchDirectory)/\(source)", "\($0)/\(source)"]
+    }
+    for (variable, value) in [("{{role_path}}", role), ("{{playbook_dir}}", playbookDirectory)]
+    where source.hasPrefix(variable) {
+      candidates = value.map { [$0 + source.dropFirst(variable.count)] } ?? []
+    }
+    return candidates.lazy.map(WorkingFolder().absolute).first { (try? HostFile.status($0)) != nil }
+  }
+
+  /// Returns a file's name in a directory of units, or `nil` if it is elsewhere or its name has a variable.
+  private static func installedName(at destination: String) -> String? {
+    let components = destination.pieces(at: "/")
     let length = components.last?.hasSuffix(".conf") == true ? 2 : 1
     let name = components.suffix(length).joined(separator: "/")
     let directory = components.dropLast(length).joined(separator: "/")
@@ -48,7 +84,8 @@ struct AnsibleTask {
         ValueReading.boolean(arguments["remote_src"]?.lowercased() ?? "no") == false
       else { return [] }
       let items = ["loop", "with_items", "with_list"].compactMap { task[$0] }.flatMap(\.items)
-      return (items.isEmpty ? [[:]] : items.map(variables(of:))).map { variables in
+      let itemName = task["loop_control"]?.members["loop_var"]?.scalarText ?? "item"
+      return (items.isEmpty ? [[:]] : items.map { variables(of: $0, named: itemName) }).map { variables in
         AnsibleTask(
           searchDirectory: directory, source: fill(source, with: variables),
           destination: fill(destination, with: variables))
@@ -68,10 +105,12 @@ struct AnsibleTask {
     return Dictionary(pairs) { _, last in last }
   }
 
-  private static func variables(of item: YAMLNode) -> [String: String] {
-    if let text = item.scalarText { return ["item": text] }
+  private static func variables(of item: YAMLNode, named name: String) -> [String: String] {
+    if let text = item.scalarText { return [name: text] }
     return Dictionary(
-      uniqueKeysWithValues: item.members.compactMapValues(\.scalarText).map { ("item." + $0.key, $0.value) })
+      uniqueKeysWithValues: item.members.compactMapValues(\.scalarText).map {
+        (name + "." + $0.key, $0.value)
+      })
   }
 
   private static func fill(_ text: String, with variables: [String: String]) -> String {

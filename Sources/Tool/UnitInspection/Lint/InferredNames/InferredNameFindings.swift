@@ -1,8 +1,8 @@
 internal import Diagnostics
 internal import Host
 
-/// Lowers the errors that exist only under the names from Ansible's tasks, because a task may never run.
-struct AnsibleFindings {
+/// Lowers the errors that exist only under inferred names, because a task may never run.
+struct InferredNameFindings {
   private struct Claim: Hashable {
     let code: Code
     let path: String?
@@ -18,8 +18,8 @@ struct AnsibleFindings {
   let input: LintInput
 
   func loweringErrors(in report: Report) throws(CommandFailure) -> Report {
-    guard !input.ansible.names.isEmpty, report.hasErrors else { return report }
-    let certain = try findErrorsWithoutAnsible()
+    guard !input.inferred.names.isEmpty, report.hasErrors else { return report }
+    let certain = try findErrorsUnderOwnNames()
     let registry = input.selection.registry
     let unitSources = Set(input.selection.hosts.flatMap(\.sources).map(\.source))
     return report.diagnostics.reduce(into: Report()) { lowered, finding in
@@ -35,7 +35,7 @@ struct AnsibleFindings {
     }
   }
 
-  private func findErrorsWithoutAnsible() throws(CommandFailure) -> Set<Claim> {
+  private func findErrorsUnderOwnNames() throws(CommandFailure) -> Set<Claim> {
     var places = input.places
     places.mayBeEmpty = true
     (places.nodes, places.includesAllNodes) = ([], false)
@@ -48,12 +48,12 @@ struct AnsibleFindings {
     let spans = [finding.span].compactMap(\.self) + finding.related.map(\.span)
     for path in spans.compactMap({ input.selection.registry.path(of: $0.source) }) {
       let place = UnitPlaces.place(of: path)
-      guard let names = input.ansible.names[place], let taskFile = input.ansible.taskFiles[place] else {
+      guard let names = input.inferred.names[place], let origin = input.inferred.origins[place]?.first else {
         continue
       }
-      return
-        "this assumes that \(input.setup.place.shown(taskFile)) installs \(path) as \(names.joined(separator: " and "))"
+      return "this assumes that \(path) is installed as \(names.joined(separator: " and ")), "
+        + "as \(input.setup.place.shown(origin)) says"
     }
-    return "this assumes that files are installed as Ansible's tasks say"
+    return "this assumes that files are installed as tasks and settings say"
   }
 }
