@@ -148,7 +148,9 @@ class Copies(LintCase):
     def test_copies_of_each_role_remove_no_cycle(self):
         for suffix in ("_backup", ".old", "_staging"):
             copies = {name.replace("/", suffix + "/"): text for name, text in CYCLE.items()}
-            self.assertEqual(self.found(below("roles", CYCLE | copies)), ["GR002"] * 2, suffix)
+            self.write(below("roles", CYCLE | copies))
+            cycles = [{line["file"] for line in one["related"]} for one in self.lint(".", "--select", "GR002")]
+            self.assertIn(set(below("roles", CYCLE)), cycles, suffix)
 
     def test_the_names_in_the_settings_of_a_subdirectory_apply_from_above(self):
         self.write(below("prod", {

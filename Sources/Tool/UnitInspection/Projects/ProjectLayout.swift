@@ -48,8 +48,11 @@ struct ProjectLayout {
   func needs(of index: Int, includingMisspelt: Bool = false) -> [Int] {
     let named = directories[index].named
     let names = Array(named) + (includingMisspelt ? named.flatMap(meantNames(for:)) : [])
-    let nearest = names.compactMap { nearestProviders(of: $0, around: index)?.directories }
-    return Set(nearest.compactMap { mostAlike(to: index, among: $0) }).sorted()
+    // A directory that several hosts share is checked in the graph of each of them, and so chooses none.
+    let choices = names.compactMap { nearestProviders(of: $0, around: index) }.filter {
+      $0.directories.count == 1 || !isOnlyHolder(index, in: $0.tree)
+    }
+    return Set(choices.compactMap { mostAlike(to: index, among: $0.directories) }).sorted()
   }
 
   /// Returns the one of some equally near directories whose path ends like another's, as `db_staging` does for
