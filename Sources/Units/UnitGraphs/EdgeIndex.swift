@@ -9,28 +9,47 @@ public struct EdgeIndex: Sendable {
     case to
   }
 
-  /// Those of a node side by side.
-  private let edges: [DependencyEdge]
+  /// The edges of one node, in the graph's order.
+  public struct Edges: RandomAccessCollection, Sendable {
+    @usableFromInline let storage: Storage
+    public let startIndex: Int
+    public let endIndex: Int
+
+    @inlinable public subscript(position: Int) -> DependencyEdge {
+      storage.edges[Int(storage.positions[position])]
+    }
+  }
+
+  /// A class, so that handing out the edges of a node retains one reference.
+  @usableFromInline final class Storage: Sendable {
+    /// The graph's own array, which the index shares.
+    @usableFromInline let edges: [DependencyEdge]
+    /// Positions in `edges`, those of a node side by side.
+    @usableFromInline let positions: [Int32]
+
+    init(edges: [DependencyEdge], positions: [Int32]) { (self.edges, self.positions) = (edges, positions) }
+  }
+
+  private let storage: Storage
   private let starts: [Int32]
 
   /// Indexes all edges of a graph by one of their ends.
   public init(_ graph: UnitGraph, by end: End) {
-    var edges = graph.edges
+    var positions = [Int32](repeating: 0, count: graph.edges.count)
     var starts = [Int32](repeating: 0, count: graph.nodes.count + 1)
-    for edge in edges { starts[Int(end == .from ? edge.from : edge.to) + 1] += 1 }
+    for edge in graph.edges { starts[Int(end == .from ? edge.from : edge.to) + 1] += 1 }
     for index in 1..<starts.count { starts[index] += starts[index - 1] }
     var next = starts
-    for edge in graph.edges {
+    for (position, edge) in graph.edges.enumerated() {
       let node = Int(end == .from ? edge.from : edge.to)
-      edges[Int(next[node])] = edge
+      positions[Int(next[node])] = Int32(truncatingIfNeeded: position)
       next[node] += 1
     }
     self.starts = starts
-    self.edges = edges
+    storage = Storage(edges: graph.edges, positions: positions)
   }
 
-  /// The edges of a node, in the graph's order.
-  public subscript(node: Int) -> ArraySlice<DependencyEdge> {
-    edges[Int(starts[node])..<Int(starts[node + 1])]
+  public subscript(node: Int) -> Edges {
+    Edges(storage: storage, startIndex: Int(starts[node]), endIndex: Int(starts[node + 1]))
   }
 }

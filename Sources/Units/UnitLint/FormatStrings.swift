@@ -1,11 +1,14 @@
+import SystemdUnits
+
 /// The parts of a command's argument in which `%` is meant for the program: formats of date, printf and the like, also
 /// inside a script, and escaped bytes of a URL.
 enum FormatStrings {
   /// `before` is the previous word of the command.
   static func ranges(in word: [UInt8], program: String, before: String) -> [Range<Int>] {
-    if isFormat(String(decoding: word, as: UTF8.self), program: program, before: before) {
-      return [word.indices]
-    }
+    let text = String(decoding: word, as: UTF8.self)
+    if isFormat(text, program: program, before: before) { return [word.indices] }
+    // Most words with a % are paths or names, in which nothing can call a program.
+    guard word.contains(0x20) || text.utf8.contains(run: "strftime".utf8) else { return escapes(in: word) }
     let calls = word.ranges(of: "strftime".utf8).map { call in
       call.upperBound..<(word[call.upperBound...].firstIndex(of: UInt8(ascii: ")")) ?? word.count)
     }

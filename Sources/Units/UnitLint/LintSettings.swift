@@ -75,7 +75,11 @@ public struct LintSettings: Sendable {
       finding.severity = chosen
       return finding
     }
-    guard let path = finding.span.flatMap({ pathInProject($0.source) }) else { return finding }
+    guard finding.severity > .note || hint != nil,
+      let path = finding.span.flatMap({ pathInProject($0.source) })
+    else {
+      return finding
+    }
     // An error that has a fix is a slip, which nobody wants to allow.
     let allowed = finding.severity == .error && finding.fix != nil ? nil : rule
     let copy = finding.severity > .note ? SettingHint(ignoringCopyAround: path) : nil

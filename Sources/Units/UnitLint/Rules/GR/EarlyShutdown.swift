@@ -84,7 +84,7 @@ extension UnitCase {
   /// Returns whether the unit conflicts with shutdown.target, but is ordered with nothing that the shutdown waits for.
   fileprivate func stopsWithoutOrder(_ node: Int) -> Bool {
     guard lists("shutdown.target", in: .conflicts) else { return false }
-    let edges = context.index.outgoing[node] + context.index.incoming[node]
+    let edges = Array(context.index.outgoing[node]) + context.index.incoming[node]
     return !edges.contains {
       $0.later == Int32(node) && context.index.isStoppedAtShutdown(Int($0.earlier ?? 0))
     }
