@@ -88,6 +88,9 @@ class SystemManager(CycleCase):
         self.assertEqual([finding for finding in self.lint(".") if finding["code"][:2] in ("GR", "SY")], [])
         self.assertEqual(self.cycles(PANEL | {"known.json": BASELINE_OF_THE_NOTE}, "--baseline", "known.json"), [])
 
+    def test_a_project_that_made_the_note_an_error_still_fails(self):
+        self.assertEqual(self.severities(PANEL | {".imagegen.yaml": "lint: {severity: {GR006: error}}"}), ["error"])
+
 
 class UserManager(CycleCase):
     def assert_agreement(self, files, fix, starts, job, moment):

@@ -20,10 +20,12 @@ struct InferredNames {
     let workingDirectory = WorkingFolder()
     var search = PlaybookSearch()
     for path in paths where path != UnitPlaces.input { search.add(around: workingDirectory.absolute(path)) }
+    var seen = Set<[String]>()
     for origin in search.files.sorted() {
+      let originPlace = UnitPlaces.place(of: origin)
       for (place, name) in Self.installedFiles(namedIn: origin) {
-        if !names[place, default: []].contains(name) { names[place, default: []].append(name) }
-        origins[place, default: []].append(UnitPlaces.place(of: origin))
+        if seen.insert([place, name]).inserted { names[place, default: []].append(name) }
+        if origins[place]?.last != originPlace { origins[place, default: []].append(originPlace) }
       }
     }
     names = names.filter { configured[$0.key] == nil && $0.value != [Self.apparentName(of: $0.key)] }

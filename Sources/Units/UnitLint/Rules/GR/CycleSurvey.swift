@@ -13,12 +13,15 @@ struct CycleSurvey: Sendable {
     var packages: PackageCycle?
   }
 
+  /// A cycle through other packages, with the context of its own graph.
+  typealias CycleWithPackages = (found: PackageCycle, context: LintContext)
+
   /// The cycles that the boot, or the start of an own unit, runs into.
   private(set) var started: [OrderingCycle] = []
   /// The rings that no single start runs into.
   private(set) var latent: [OrderingCycle] = []
-  /// The cycles that such a start has only with other packages, each with the context of its own graph.
-  private(set) var withPackages: [(found: PackageCycle, context: LintContext)] = []
+  /// The cycles that such a start has only with other packages.
+  private(set) var withPackages: [CycleWithPackages] = []
   /// The cycles of shutdowns, sleeps and sessions whose lines cause none of the above.
   private(set) var later: [LaterCycle] = []
   /// The lines that cause the cycles in `later`.
@@ -95,18 +98,17 @@ struct CycleSurvey: Sendable {
     guard targets.contains(where: { graph.node(named: $0) != nil }) else { return [] }
     let stock = StockKnowledge.user.amongOthers
     let userGraph = UnitGraph(graph.set, stock: stock)
-    return findLaterCycles(in: userGraph, stock: stock, without: [], makeContext: makeContext).filter {
-      found in
-      (found.cycle.units + [found.cycle.anchor]).contains {
-        targets.contains(found.context.name(of: Int32($0)))
-      }
+    let cycles = findLaterCycles(in: userGraph, stock: stock, without: [], makeContext: makeContext)
+    return cycles.filter { found in
+      let units = found.cycle.units + [found.cycle.anchor]
+      return units.contains { targets.contains(found.context.name(of: Int32($0))) }
     }
   }
 
   /// Pairs cycles with contexts. Consecutive cycles of the same graph share one.
-  private static func pair(_ cycles: [PackageCycle], makeContext: (UnitGraph) -> LintContext) -> [(
-    found: PackageCycle, context: LintContext
-  )] {
+  private static func pair(_ cycles: [PackageCycle], makeContext: (UnitGraph) -> LintContext)
+    -> [CycleWithPackages]
+  {
     cycles.reduce(into: []) { pairs, cycle in
       let shared = pairs.last.flatMap { $0.found.graph.edges == cycle.graph.edges ? $0.context : nil }
       pairs.append((cycle, shared ?? makeContext(cycle.graph)))

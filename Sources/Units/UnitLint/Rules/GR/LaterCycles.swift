@@ -44,6 +44,8 @@ enum LaterCycles {
         else { continue }
         finding.message += "; this assumes " + text.assumption
         if let packages = later.packages { finding.message += ", and " + packages.assumption }
+        // A project that fails for the note must not pass once the same cycle is known to occur.
+        if context.settings.severities[OrderingCycleRules.latent.code] == .error { finding.severity = .error }
         report.add(finding)
       }
     })
