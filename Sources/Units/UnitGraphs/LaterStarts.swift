@@ -35,7 +35,7 @@ struct LaterStarts {
     isStarted = isStartedAtBoot
     let otherTargets = graph.nodes.indices.filter { graph.isTargetOfOtherBoots($0) }
     let isOfOtherBoots = pulls.marks(from: otherTargets) { $0.pullsIn }
-    let loaded = graph.nodes.indices.filter { graph.nodes[$0].state == .loaded && !isOfOtherBoots[$0] }
+    let loaded = graph.startableOwnUnits.filter { graph.nodes[$0].state == .loaded && !isOfOtherBoots[$0] }
     let onBus = loaded.filter { graph.nodes[$0].unit.map { graph.set.units[$0].has(.busName) } == true }
 
     add(graph.nodes.indices.filter { isStartedAtBoot[$0] }.flatMap(triggers(of:)))

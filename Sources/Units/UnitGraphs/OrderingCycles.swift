@@ -143,14 +143,19 @@ extension UnitGraph {
     return words.contains { prefix.utf8.contains(run: $0.utf8) } || name.type == .mount || name.type == .slice
   }
 
-  /// What may be started: the boot's target first, then the set's targets, then its other units.
-  private var startAnchors: [Int] {
-    var anchors = bootTargets
+  /// The own units that can start. A template counts only if none of its instances stands for it.
+  var startableOwnUnits: [Int] {
     let templatesInUse = Set(nodes.compactMap { $0.name.isInstance ? $0.unit : nil })
-    let own = nodes.indices.filter { index in
+    return nodes.indices.filter { index in
       guard let unit = nodes[index].unit, nodes[index].canStart else { return false }
       return !(nodes[index].name.isTemplate && templatesInUse.contains(unit))
     }
+  }
+
+  /// What may be started: the boot's target first, then the set's targets, then its other units.
+  private var startAnchors: [Int] {
+    var anchors = bootTargets
+    let own = startableOwnUnits
     anchors += own.filter { nodes[$0].name.type == .target } + own.filter { nodes[$0].name.type != .target }
     var seen = Set<Int>()
     return anchors.filter { seen.insert($0).inserted }
