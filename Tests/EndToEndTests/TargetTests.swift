@@ -87,7 +87,7 @@ import Testing
     "diff": "NODE against fail-on out secrets signatures",
     "lint": """
     PATH all baseline closed diff fail-on ignore name node out package root secrets security select \
-    systemd-version user within
+    systemd-version user within pre-commit
     """,
     "review": "BASE HEAD fail-on out secrets", "lsp": "out secrets stdio",
     "explain": "CODE|KEY list out secrets",
