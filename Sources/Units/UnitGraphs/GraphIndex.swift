@@ -29,12 +29,7 @@ public struct GraphIndex: Sendable {
       }
     }
     self.started = started
-    var atBoot = [Bool](repeating: false, count: graph.nodes.count)
-    for name in ["default.target", "graphical.target", "multi-user.target"] {
-      guard let node = graph.node(named: name), graph.nodes[node].canStart else { continue }
-      pulls.mark(from: node, in: &atBoot) { $0.pullsIn }
-    }
-    self.atBoot = atBoot
+    atBoot = pulls.marks(from: graph.bootTargets) { $0.pullsIn }
     atShutdown = Self.stopped(graph, outgoing, incoming)
   }
 

@@ -124,11 +124,7 @@ enum DropInFiles {
   /// Returns whether a text has a section or a directive of units, unlike a script or a file of variables.
   private static func hasSettings(_ source: UnitSource) -> Bool {
     source.sections.contains { UnitSection(rawValue: $0.name) != nil }
-      || source.assignments.contains { assignment in
-        DirectiveCatalogue.standard.directives(namedLike: assignment.key).contains {
-          $0.name == assignment.key
-        }
-      }
+      || source.assignments.contains { !DirectiveCatalogue.standard.directives(named: $0.key).isEmpty }
   }
 
   @Sendable private static func checkOrphans(_ context: LintContext, _ report: inout Report) {
