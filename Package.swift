@@ -270,7 +270,7 @@ let package = Package(
         "UnitGraphs", "UnitLint",
       ]),
     module(
-      "Output/Publishing",
+      "Output/OutputStaging",
       ["Artifacts", "Compression", "Diagnostics", "Digests", "Encodings", "Host", "SecretStore"]),
     module(
       "Output/Building",
@@ -278,7 +278,7 @@ let package = Package(
         "Artifacts", "BootImages", "BundleEmission", "Bundles", "DiagnosticRendering", "Diagnostics",
         "Digests", "Encodings", "FleetModel", "Host", "NetbootEmission", "NixEmission", "NixOSAnywhere",
         "NodeFiles", "NodeUnits",
-        "Pipeline", "Profiles", "Publishing", "SecretGeneration", "SecretKeeping", "SecretStore",
+        "OutputStaging", "Pipeline", "Profiles", "SecretGeneration", "SecretKeeping", "SecretStore",
       ], resources: true),
     module("Output/ScriptProbes", ["Encodings", "FleetModel"], resources: true),
 
@@ -546,7 +546,8 @@ let package = Package(
         "Profiles", "Repository", "Requirements", "SystemdUnits", "UnitGraphs", "UnitLint",
       ]),
     tests(
-      of: "Output/Publishing", ["Artifacts", "Diagnostics", "Digests", "Encodings", "Host", "Requirements"]),
+      of: "Output/OutputStaging",
+      ["Artifacts", "Diagnostics", "Digests", "Encodings", "Host", "Requirements"]),
     tests(
       of: "Output/Building",
       ["Diagnostics", "Digests", "Host", "Pipeline", "Repository", "Requirements", "SecretStore"]),

@@ -4,9 +4,9 @@ internal import Digests
 internal import FleetModel
 internal import Host
 internal import NetbootEmission
+internal import OutputStaging
 internal import Pipeline
 internal import Profiles
-internal import Publishing
 internal import SecretGeneration
 internal import SecretStore
 

@@ -6,9 +6,9 @@ public import FleetModel
 internal import Host
 internal import NixEmission
 public import NixOSAnywhere
+internal import OutputStaging
 public import Pipeline
 internal import Profiles
-internal import Publishing
 internal import SecretGeneration
 internal import SecretStore
 
@@ -64,7 +64,7 @@ public struct FleetBuild {
     let imageReport = images?.report ?? Report()
     guard !imageReport.hasErrors else { return Outcome(report: imageReport) }
     for note in images?.notes ?? [] { settings.tell("note: " + note) }
-    do throws(PublishingError) {
+    do throws(StagingError) {
       var outcome = try await build(adding: images, progress)
       outcome.report.merge(imageReport)
       outcome.report.merge(found)
@@ -76,12 +76,12 @@ public struct FleetBuild {
   }
 
   private nonisolated(nonsending) func build(adding images: NewBootImages?, _ progress: () -> Void)
-    async throws(PublishingError) -> Outcome
+    async throws(StagingError) -> Outcome
   {
     let sources = inputs.sources(scratch: settings.out)
     return try await FleetStage.with(
       out: settings.out, fleet: part.context.fleet.name.value.description, sources: sources
-    ) { stage async throws(PublishingError) in
+    ) { stage async throws(StagingError) in
       try await build(in: stage, adding: images, sources, progress)
     }
   }
@@ -89,7 +89,7 @@ public struct FleetBuild {
   private nonisolated(nonsending) func build(
     in stage: borrowing FleetStage, adding images: NewBootImages?, _ sources: ArtifactSources,
     _ progress: () -> Void
-  ) async throws(PublishingError) -> Outcome {
+  ) async throws(StagingError) -> Outcome {
     let (signing, unsigned) = needsKeys ? inputs.keys.forBuild() : (BundleSigning(signers: []), nil)
     let bootImages = try images?.store(beside: stage, reusing: inputs.previousBootImages)
     let job = NodeJob(
@@ -140,14 +140,14 @@ public struct FleetBuild {
   /// A node is released as soon as what the fleet needs of it is gathered.
   private nonisolated(nonsending) func build(
     _ job: NodeJob, _ progress: () -> Void, _ gathering: inout FleetGathering, _ shared: inout SharedFiles
-  ) async throws(PublishingError) -> Outcome {
+  ) async throws(StagingError) -> Outcome {
     let nodes = part.nodes
     var outcome = Outcome(report: Report())
     var seen = Set<Diagnostic>()
-    var failure: PublishingError?
-    await withTaskGroup(of: Result<NodeJob.Outcome, PublishingError>.self) { group in
+    var failure: StagingError?
+    await withTaskGroup(of: Result<NodeJob.Outcome, StagingError>.self) { group in
       var next = 0
-      let start = { (group: inout TaskGroup<Result<NodeJob.Outcome, PublishingError>>) in
+      let start = { (group: inout TaskGroup<Result<NodeJob.Outcome, StagingError>>) in
         let node = nodes[next]
         next += 1
         group.addTask { job.run(node) }
@@ -188,14 +188,14 @@ public struct FleetBuild {
   /// - Returns: The nodes whose directory it has taken over.
   private func writeServices(
     in stage: borrowing FleetStage, _ job: NodeJob, _ shared: inout SharedFiles
-  ) throws(PublishingError) -> Set<String> {
+  ) throws(StagingError) -> Set<String> {
     let chosen: Set<String> = Set(part.nodes.map(\.description))
     let others: [String] = Set(try stage.former()).intersection(
       part.context.fleet.roster.map(\.name.value.description)
     )
     .subtracting(chosen).sorted()
     for name in others {
-      try job.services.keep(name) { path throws(PublishingError) in try stage.former(path) }
+      try job.services.keep(name) { path throws(StagingError) in try stage.former(path) }
     }
     let (files, nodes) = job.services.settled()
     let lists: [Artifact] = nodes.filter { chosen.contains($0.key) || $0.value.isRenamed }.map(\.value.list)
@@ -205,7 +205,7 @@ public struct FleetBuild {
       // Its services stay the same, in files that are now called otherwise.
       if nodes[name]?.isRenamed == true {
         let folder: String = paths[0]
-        let entries = try PublishingError.host { () throws(HostError) in
+        let entries = try StagingError.host { () throws(HostError) in
           try HostFile.list("\(inputs.former)/\(folder)")
         }
         paths = entries.map { "\(folder)/\($0.name)" }.filter { $0 != SharedServices.list(of: name) }
@@ -223,7 +223,7 @@ public struct FleetBuild {
   /// Takes over the results of nodes that are not built now.
   private func keepOthers(
     in stage: borrowing FleetStage, inFlake: Set<String>, _ gathering: inout FleetGathering
-  ) throws(PublishingError) -> Report {
+  ) throws(StagingError) -> Report {
     guard !part.isWhole else { return Report() }
     var report = Report()
     let chosen = Set(part.nodes)
@@ -237,7 +237,7 @@ public struct FleetBuild {
         }
       }
       if hasFlakeFolder {
-        gathering.add(try ModuleUsage(of: name) { path throws(PublishingError) in try stage.former(path) })
+        gathering.add(try ModuleUsage(of: name) { path throws(StagingError) in try stage.former(path) })
       }
       report.merge(gathering.addUnbuiltNode(name, isInFlake: hasFlakeFolder, in: part.context))
     }
@@ -247,7 +247,7 @@ public struct FleetBuild {
   // MARK: Secrets of the previous results
 
   /// Once the store is encrypted, nodes that are not built lose their plain copies too.
-  private func withdrawSecrets(of name: Name, in stage: borrowing FleetStage) throws(PublishingError) {
+  private func withdrawSecrets(of name: Name, in stage: borrowing FleetStage) throws(StagingError) {
     let listed = FormerSecrets("\(inputs.former)/\(name)")
     try listed.checkManifest(beforeReplacingWith: ArtifactTree())
     guard !listed.plain.isEmpty,
@@ -259,25 +259,25 @@ public struct FleetBuild {
   }
 
   /// Secures the last copies of the built nodes, and of those that have left the fleet.
-  private func secure(_ built: LastCopies, in stage: borrowing FleetStage) throws(PublishingError) -> Report {
+  private func secure(_ built: LastCopies, in stage: borrowing FleetStage) throws(StagingError) -> Report {
     let gone = Set(try stage.former()).subtracting(part.context.fleet.roster.map(\.name.value.description))
     var copies = built
     for name in gone.sorted() {
       let former = FormerSecrets("\(inputs.former)/\(name)")
       try former.checkManifest(beforeReplacingWith: ArtifactTree())
       copies.add(
-        try PublishingError.host { () throws(HostError) in
+        try StagingError.host { () throws(HostError) in
           try LastCopies(of: name, former, next: ArtifactTree(), inputs)
         })
     }
-    return try PublishingError.host { () throws(HostError) in try copies.secure(inputs) }
+    return try StagingError.host { () throws(HostError) in try copies.secure(inputs) }
   }
 
   // MARK: The fleet's own files
 
   private func writeFleet(
     _ gathering: FleetGathering, _ job: NodeJob, _ shared: inout SharedFiles
-  ) throws(PublishingError) -> Report {
+  ) throws(StagingError) -> Report {
     let fleet = part.context.fleet
     let exposed = PrivateInputs.report(on: fleet, secrets: settings.secrets.path, out: settings.out)
     guard !exposed.hasErrors else { return exposed }
@@ -297,7 +297,7 @@ public struct FleetBuild {
 
   private func write(
     _ files: Checked<[Artifact]>, _ job: NodeJob, _ shared: inout SharedFiles
-  ) throws(PublishingError) -> Report {
+  ) throws(StagingError) -> Report {
     var report = files.report
     guard let artifacts = files.value else { return report }
     var collisions: [ArtifactPath] = []
@@ -319,11 +319,11 @@ private struct SharedFiles {
 
 extension FleetGathering {
   /// The installers next to this program that the flake packages.
-  func installedPrograms() throws(PublishingError) -> [Architecture: OnNodeProgram] {
+  func installedPrograms() throws(StagingError) -> [Architecture: OnNodeProgram] {
     var programs: [Architecture: OnNodeProgram] = [:]
     for architecture in architecturesWithSteps {
       let file = InstallerFile(for: architecture)
-      programs[architecture] = try PublishingError.host { () throws(HostError) in try file.read() }
+      programs[architecture] = try StagingError.host { () throws(HostError) in try file.read() }
     }
     return programs
   }

@@ -4,9 +4,9 @@ internal import FleetModel
 internal import Host
 internal import NixEmission
 internal import NodeUnits
+internal import OutputStaging
 public import Pipeline
 internal import Profiles
-internal import Publishing
 
 /// What a build of some nodes would change in a directory of results. Nothing is written.
 public struct FleetDifference {
@@ -49,14 +49,14 @@ public struct FleetDifference {
 
   /// The changes of each node; none where the report has errors.
   public func nodes() throws(CommandFailure) -> Checked<[NodeChanges]> {
-    do throws(PublishingError) {
+    do throws(StagingError) {
       return try compare()
     } catch {
       throw error.failure
     }
   }
 
-  private func compare() throws(PublishingError) -> Checked<[NodeChanges]> {
+  private func compare() throws(StagingError) -> Checked<[NodeChanges]> {
     let environment = inputs.environment(
       origins: origins, frames: sources.frames, signing: inputs.keys.forComparison(with: former))
     let identity = InputIdentity.fleet(part.context)
@@ -117,7 +117,7 @@ public struct FleetDifference {
 
   private func changes(
     _ products: NodeProducts, _ comparison: NodeComparison, userModules: UserModuleChanges
-  ) throws(PublishingError) -> NodeChanges {
+  ) throws(StagingError) -> NodeChanges {
     let (node, name) = (comparison.node, comparison.name)
     let (old, new) = (comparison.formerFiles, ComparedFiles(products.tree.artifacts + products.flake))
     let secrets = SecretComparison(try BuiltSecrets(node, inputs))
@@ -154,7 +154,7 @@ public struct FleetDifference {
   // MARK: Services of NixOS
 
   /// The names that a build would give, beside the nodes that it would keep.
-  private func shares(of services: ServiceNames) throws(PublishingError) -> [String: ServiceNames.Share] {
+  private func shares(of services: ServiceNames) throws(StagingError) -> [String: ServiceNames.Share] {
     let chosen: Set<Name> = Set(part.nodes)
     for name in part.context.fleet.roster.map(\.name.value) where !chosen.contains(name) {
       try services.keep(name.description, read: formerBytes)
@@ -164,7 +164,7 @@ public struct FleetDifference {
 
   /// Changes of a node's `services.nix`, and of the shared files that it goes on using.
   private func entries(of share: ServiceNames.Share, beside own: [Artifact], _ comparison: NodeComparison)
-    throws(PublishingError) -> [NodeChanges.Entry]
+    throws(StagingError) -> [NodeChanges.Entry]
   {
     guard let list = try formerBytes(comparison.formerPath(of: share.list.path.description)) else {
       return []
@@ -184,7 +184,7 @@ public struct FleetDifference {
     }
   }
 
-  private func formerBytes(_ path: String) throws(PublishingError) -> [UInt8]? {
+  private func formerBytes(_ path: String) throws(StagingError) -> [UInt8]? {
     do throws(HostError) { return try HostFile.read("\(former)/\(path)", limit: 64 << 20) } catch {
       if error.isAbsence { return nil }
       throw .host(error)
@@ -196,7 +196,7 @@ public struct FleetDifference {
   /// Changes of what all nodes of the flake share. As a build does, it keeps the nodes that are not asked about.
   private func sharedChanges(
     _ gathering: inout FleetGathering
-  ) throws(PublishingError) -> [(change: FileChange, meaning: ((FlakeUse) -> ChangeMeaning)?)] {
+  ) throws(StagingError) -> [(change: FileChange, meaning: ((FlakeUse) -> ChangeMeaning)?)] {
     let chosen = Set(part.nodes)
     for name in part.context.fleet.roster.map(\.name.value) where !chosen.contains(name) {
       guard (try? HostFile.status("\(former)/flake/nodes/\(name)")?.kind) == .directory else { continue }
@@ -253,7 +253,7 @@ public struct FleetDifference {
   private func changes(
     _ artifacts: [Artifact], from old: ComparedFiles, to new: ComparedFiles, in folder: String,
     shownIn prefix: String
-  ) throws(PublishingError) -> [FileChange] {
+  ) throws(StagingError) -> [FileChange] {
     var collisions: [ArtifactPath] = []
     let below = artifacts.compactMap { artifact -> Artifact? in
       let path = artifact.path.description

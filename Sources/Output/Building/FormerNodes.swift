@@ -2,7 +2,7 @@ internal import Diagnostics
 internal import Encodings
 internal import FleetModel
 internal import Host
-internal import Publishing
+internal import OutputStaging
 
 /// The nodes of an earlier build, and which of them have become nodes with another name.
 struct FormerNodes {
@@ -24,7 +24,7 @@ struct FormerNodes {
   private var owners: [Identifier: [String]]?
 
   /// - Parameter directory: The fleet's results, which need not exist.
-  init(in directory: String, currentNames: Set<String>) throws(PublishingError) {
+  init(in directory: String, currentNames: Set<String>) throws(StagingError) {
     self.directory = directory
     // fleet.json also lists the nodes that were never built here.
     var names = Set(try Self.readJSON(at: directory + "/fleet.json")?["nodes"]?.members?.map(\.key) ?? [])
@@ -39,7 +39,7 @@ struct FormerNodes {
   func lacks(_ name: String) -> Bool { !names.isEmpty && !names.contains(name) }
 
   /// Returns the deleted node that had a MAC address or else a disk of a new node, and no longer counts it as deleted.
-  mutating func claimFormerName(of node: Node) throws(PublishingError) -> String? {
+  mutating func claimFormerName(of node: Node) throws(StagingError) -> String? {
     guard !deleted.isEmpty else { return nil }
     if owners == nil { owners = try readOwners() }
     // An identifier that several machines had, such as the serial number of every virtual disk, proves nothing.
@@ -56,7 +56,7 @@ struct FormerNodes {
       + (devices + serials).map(Identifier.disk)
   }
 
-  private func readOwners() throws(PublishingError) -> [Identifier: [String]] {
+  private func readOwners() throws(StagingError) -> [Identifier: [String]] {
     var owners: [Identifier: [String]] = [:]
     for name in names {
       for identifier in try readIdentifiers(of: name) { owners[identifier, default: []].append(name) }
@@ -64,7 +64,7 @@ struct FormerNodes {
     return owners
   }
 
-  private func readIdentifiers(of name: String) throws(PublishingError) -> Set<Identifier> {
+  private func readIdentifiers(of name: String) throws(StagingError) -> Set<Identifier> {
     let output = "\(directory)/\(name)"
     var words = try Self.list(output + "/netboot").filter { $0.hasPrefix("mac-") }.map {
       String($0.dropFirst("mac-".count).prefix { $0 != "." }).replacing("-", with: ":")
@@ -91,7 +91,7 @@ struct FormerNodes {
 
   // MARK: Files
 
-  private static func list(_ path: String) throws(PublishingError) -> [String] {
+  private static func list(_ path: String) throws(StagingError) -> [String] {
     do throws(HostError) {
       return try HostFile.status(path)?.kind == .file ? [] : HostFile.list(path).map(\.name)
     } catch {
@@ -100,7 +100,7 @@ struct FormerNodes {
     }
   }
 
-  private static func read(_ path: String) throws(PublishingError) -> [UInt8]? {
+  private static func read(_ path: String) throws(StagingError) -> [UInt8]? {
     do throws(HostError) {
       return try HostFile.status(path)?.kind == .file ? HostFile.read(path, limit: sizeLimit) : nil
     } catch {
@@ -109,7 +109,7 @@ struct FormerNodes {
   }
 
   /// A damaged document names no node and no disk, and the comparison of the files reports it.
-  private static func readJSON(at path: String) throws(PublishingError) -> JSONValue? {
+  private static func readJSON(at path: String) throws(StagingError) -> JSONValue? {
     try read(path).flatMap { try? JSONReader.parse($0) }
   }
 }

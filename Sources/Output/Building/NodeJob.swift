@@ -5,9 +5,9 @@ internal import Encodings
 internal import FleetModel
 internal import Host
 internal import NixEmission
+internal import OutputStaging
 internal import Pipeline
 internal import Profiles
-internal import Publishing
 internal import SecretGeneration
 
 /// What every node's task needs.
@@ -35,7 +35,7 @@ struct NodeJob: Sendable {
   let services: ServiceNames = ServiceNames()
   private var context: FleetContext { inputs.context }
 
-  func run(_ name: Name) -> Result<Outcome, PublishingError> {
+  func run(_ name: Name) -> Result<Outcome, StagingError> {
     let built = NodeBuilding.build(name, in: context, inputs: identity, environment: environment)
     guard let products = built.value, !built.report.hasErrors else {
       return .success(Outcome(report: built.report, node: nil, flake: []))
@@ -50,7 +50,7 @@ struct NodeJob: Sendable {
       )
       return .success(Outcome(report: Report(finding), node: nil, flake: []))
     }
-    do throws(PublishingError) {
+    do throws(StagingError) {
       let texts = origins.adding(products.source)
       let secrets = try BuiltSecrets(products.node, inputs)
       let tree = products.tree.filled(with: secrets.contents)
@@ -70,7 +70,7 @@ struct NodeJob: Sendable {
       outcome.secrets = SecretOmissions(secrets, of: context.fleet)
       outcome.bootImages = BootImageSummary(
         of: products.node, tree: tree, previous: inputs.previousBootImages)
-      outcome.lastCopies = try PublishingError.host { () throws(HostError) in
+      outcome.lastCopies = try StagingError.host { () throws(HostError) in
         try LastCopies(secrets, next: tree, inputs)
       }
       return .success(outcome)

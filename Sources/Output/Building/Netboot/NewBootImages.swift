@@ -4,9 +4,9 @@ internal import Digests
 internal import FleetModel
 internal import Host
 internal import NetbootEmission
+internal import OutputStaging
 internal import Pipeline
 internal import Profiles
-internal import Publishing
 
 /// The boot images that `build --boot-image` makes, with the code that `publish` uses.
 struct NewBootImages {
@@ -47,7 +47,7 @@ struct NewBootImages {
 
   /// Puts each distinct file on the output's file system once, and returns the image of each node.
   func store(beside stage: borrowing FleetStage, reusing previous: PreviousBootImages)
-    throws(PublishingError) -> [Name: StaticImage]
+    throws(StagingError) -> [Name: StaticImage]
   {
     let machines = Dictionary(imageSet.machines.map { ($0.node, $0) }) { first, _ in first }
     let builtNodes = try stage.former()
@@ -58,7 +58,7 @@ struct NewBootImages {
       guard let machine = machines[placed.node.name.value] else { continue }
       var image = StaticImage(for: placed.node)
       image.arguments = imageSet.imageArguments[machine.identity] ?? []
-      image.inputs = try PublishingError.host { () throws(HostError) in try placed.imageInputs(using: digests)
+      image.inputs = try StagingError.host { () throws(HostError) in try placed.imageInputs(using: digests)
       }
       for (index, stored) in zip(image.files.indices, [machine.kernel] + machine.initrds.map(\.file)) {
         let file = image.files[index]
@@ -83,7 +83,7 @@ extension PreviousBootImages {
   fileprivate func firstSource(
     of file: StaticImage.File, withDigest digest: SHA256Digest, among nodes: [String]
   )
-    throws(PublishingError) -> StaticImage.Source?
+    throws(StagingError) -> StaticImage.Source?
   {
     do throws(HostError) {
       for node in nodes {

@@ -3,9 +3,9 @@ internal import Diagnostics
 internal import Encodings
 internal import FleetModel
 internal import Host
+internal import OutputStaging
 internal import Pipeline
 internal import Profiles
-internal import Publishing
 internal import SecretStore
 
 /// What a build does with each file of a node that comes from the store.
@@ -33,7 +33,7 @@ struct BuiltSecrets {
   let guardingData: Set<ArtifactPath>
   private(set) var former: FormerSecrets
 
-  init(_ node: Node, _ inputs: BuildInputs) throws(PublishingError) {
+  init(_ node: Node, _ inputs: BuildInputs) throws(StagingError) {
     self.node = node.name.value
     let references = NodeBuilding.secrets(of: node)
     let sources = references.compactMapValues { SecretSource($0, of: node.name.value) }

@@ -2,7 +2,7 @@ internal import Artifacts
 internal import Digests
 internal import Encodings
 internal import Host
-internal import Publishing
+internal import OutputStaging
 
 extension FormerSecrets {
   /// The directories of a node's output that get files of the store.
@@ -11,8 +11,8 @@ extension FormerSecrets {
   /// Throws if the manifest is damaged and the new tree lacks a possible secret that the manifest no longer describes.
   ///
   /// Only the manifest tells which files the store can supply again. Without it, each may be the last copy.
-  func checkManifest(beforeReplacingWith tree: ArtifactTree) throws(PublishingError) {
-    let lostFile = try PublishingError.host { () throws(HostError) -> String? in
+  func checkManifest(beforeReplacingWith tree: ArtifactTree) throws(StagingError) {
+    let lostFile = try StagingError.host { () throws(HostError) -> String? in
       guard try HostFile.status(directory)?.kind == .directory else { return nil }
       for path in Self.secretDirectories {
         if let file = try firstFile(at: path, missingFrom: tree) {

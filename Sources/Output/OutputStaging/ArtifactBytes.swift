@@ -43,10 +43,10 @@ struct PieceStream {
 
   /// Hands over all bytes in order, as long as `body` wants more; says whether it wanted all of them.
   /// A file that is not what its digest says is an error, thrown before the last of its bytes counts.
-  func read(_ body: ([UInt8]) throws(PublishingError) -> Bool) throws(PublishingError) -> Bool {
+  func read(_ body: ([UInt8]) throws(StagingError) -> Bool) throws(StagingError) -> Bool {
     // The headers and files of a tree would each be a write of their own.
     var gathered: [UInt8] = []
-    let isWanted: Bool = try read(pieces) { bytes throws(PublishingError) in
+    let isWanted: Bool = try read(pieces) { bytes throws(StagingError) in
       if gathered.isEmpty, bytes.count == Self.chunk { return try body(bytes) }
       gathered += bytes
       guard gathered.count >= Self.chunk || bytes.count == Self.chunk else { return true }
@@ -85,8 +85,8 @@ struct PieceStream {
   }
 
   private func read(
-    _ pieces: [Artifact.Piece], _ body: ([UInt8]) throws(PublishingError) -> Bool
-  ) throws(PublishingError) -> Bool {
+    _ pieces: [Artifact.Piece], _ body: ([UInt8]) throws(StagingError) -> Bool
+  ) throws(StagingError) -> Bool {
     for piece in pieces {
       switch piece {
       case .bytes(let bytes):
@@ -103,15 +103,15 @@ struct PieceStream {
   }
 
   private func read(
-    path: String, digest: SHA256Digest, size: Int, _ body: ([UInt8]) throws(PublishingError) -> Bool
-  ) throws(PublishingError) -> Bool {
-    let reader = try PublishingError.host { () throws(HostError) in try HostReader(path) }
+    path: String, digest: SHA256Digest, size: Int, _ body: ([UInt8]) throws(StagingError) -> Bool
+  ) throws(StagingError) -> Bool {
+    let reader = try StagingError.host { () throws(HostError) in try HostReader(path) }
     guard reader.status.size == size else { throw .changed(path: path) }
     var check = DigestCheck(of: reader, expecting: digest)
     var left = size
     while left > 0 {
       let wanted = min(left, Self.chunk)
-      let bytes = try PublishingError.host { () throws(HostError) in try reader.read(wanted) }
+      let bytes = try StagingError.host { () throws(HostError) in try reader.read(wanted) }
       // Shorter than it was a moment ago.
       guard bytes.count == wanted else { throw .changed(path: path) }
       check.update(bytes)
@@ -123,21 +123,21 @@ struct PieceStream {
   }
 
   private func pad(
-    _ size: Int, _ body: ([UInt8]) throws(PublishingError) -> Bool
-  ) throws(PublishingError) -> Bool {
+    _ size: Int, _ body: ([UInt8]) throws(StagingError) -> Bool
+  ) throws(StagingError) -> Bool {
     let rest = size % Self.block
     return isPadded && rest != 0 ? try body([UInt8](repeating: 0, count: Self.block - rest)) : true
   }
 
   /// The digest of a file, if it has just these bytes.
-  func digest(ofFile file: borrowing HostReader) throws(PublishingError) -> SHA256Digest? {
+  func digest(ofFile file: borrowing HostReader) throws(StagingError) -> SHA256Digest? {
     if let digest = digest(ofMarked: file) { return digest }
     var hash = SHA256()
     var size = 0
-    let isEqual = try read { bytes throws(PublishingError) in
+    let isEqual = try read { bytes throws(StagingError) in
       size += bytes.count
       hash.update(bytes)
-      return try PublishingError.host { () throws(HostError) in try file.read(bytes.count) } == bytes
+      return try StagingError.host { () throws(HostError) in try file.read(bytes.count) } == bytes
     }
     return isEqual && size == file.status.size ? hash.finish() : nil
   }

@@ -1,8 +1,8 @@
 public import Artifacts
 public import Diagnostics
 internal import Digests
-internal import Host
 public import Encodings
+internal import Host
 internal import Synchronization
 
 /// Writes artifacts into a stage. Any number of threads may write different folders at once.
@@ -55,7 +55,7 @@ public final class StageWriter: Sendable {
   public func write(
     _ tree: ArtifactTree, node name: String, header: [JSONValue.Member], footer: [JSONValue.Member] = [],
     origin: (Origin) -> String
-  ) throws(PublishingError) -> StagedFolder {
+  ) throws(StagingError) -> StagedFolder {
     let old = try former?.open(name)
     let unchanged = try UnchangedFiles(of: tree, in: old, owner: owner, sources: sources)
     var result = StagedFolder(name: name)
@@ -81,7 +81,7 @@ public final class StageWriter: Sendable {
 
   /// Writes files of the fleet, that belong to no node: several calls may write into one folder, but
   /// each path once.
-  public func write(_ tree: ArtifactTree) throws(PublishingError) -> StagedFolder {
+  public func write(_ tree: ArtifactTree) throws(StagingError) -> StagedFolder {
     var result = StagedFolder(name: "")
     guard !tree.artifacts.isEmpty else { return result }
     let unchanged = try UnchangedFiles(of: tree, in: former, owner: owner, sources: sources)
@@ -97,14 +97,13 @@ public final class StageWriter: Sendable {
   }
 
   /// Returns whether a directory of the previous output has this list or manifest as a build would write it.
-  func hasFile(_ name: String, with bytes: [UInt8], in former: FormerFolder) throws(PublishingError) -> Bool {
-    try PublishingError.host { () throws(HostError) in
+  func hasFile(_ name: String, with bytes: [UInt8], in former: FormerFolder) throws(StagingError) -> Bool {
+    try StagingError.host { () throws(HostError) in
       try former.folder.holds(name, bytes, mode: 0o644, owner: owner)
     }
   }
 
-  private func hasOtherEntries(than tree: ArtifactTree, in node: FormerFolder) throws(PublishingError) -> Bool
-  {
+  private func hasOtherEntries(than tree: ArtifactTree, in node: FormerFolder) throws(StagingError) -> Bool {
     var expected = PathSelection()
     expected.insert(NodeManifest.name)
     expected.insert(NodeManifest.sumsName)
@@ -115,13 +114,13 @@ public final class StageWriter: Sendable {
         expected.insert(artifact.path.description)
       }
     }
-    return try PublishingError.host { () throws(HostError) in try !expected.covers(node.folder) }
+    return try StagingError.host { () throws(HostError) in try !expected.covers(node.folder) }
   }
 
   private func write(
     _ directory: ArtifactDirectory, in folder: borrowing HostFolder, former: FormerFolder?,
     unchanged: UnchangedFiles, into result: inout StagedFolder
-  ) throws(PublishingError) {
+  ) throws(StagingError) {
     for (name, entry) in try directory.entries() {
       switch entry {
       case .directory(let subdirectory):
@@ -142,18 +141,18 @@ public final class StageWriter: Sendable {
   /// Makes a folder. One that belongs to no node may be there already, made by another call.
   func makeFolder(
     _ name: String, in folder: borrowing HostFolder, isShared: Bool
-  ) throws(PublishingError) -> HostFolder {
+  ) throws(StagingError) -> HostFolder {
     do throws(HostError) {
       return try folder.make(name, mode: Self.directoryMode, keeps: keepsOfFolders)
     } catch {
       guard isShared, error.isTaken else { throw .host(error) }
-      return try PublishingError.host { () throws(HostError) in try folder.open(name) }
+      return try StagingError.host { () throws(HostError) in try folder.open(name) }
     }
   }
 
   /// Returns `nil` for a secret without bytes, which is not written.
   private func write(_ artifact: Artifact, as name: String, in folder: borrowing HostFolder)
-    throws(PublishingError) -> StagedFile.Content?
+    throws(StagingError) -> StagedFile.Content?
   {
     switch artifact.content {
     case .bytes(let bytes):
@@ -163,7 +162,7 @@ public final class StageWriter: Sendable {
       do throws(HostError) { try folder.symlink(name, to: target) } catch { throw .host(error) }
       return .link(target: target)
     case .hardLink(let path, let digest, let size):
-      let source = try PublishingError.host { () throws(HostError) in
+      let source = try StagingError.host { () throws(HostError) in
         try HostFolder(WorkingFolder.parent(of: path))
       }
       try linkOrCopy(String(path.split(separator: "/").last ?? ""), from: source, to: folder, as: name)
@@ -175,7 +174,7 @@ public final class StageWriter: Sendable {
   }
 
   func put(_ bytes: [UInt8], as name: String, mode: UInt16, in folder: borrowing HostFolder)
-    throws(PublishingError)
+    throws(StagingError)
   {
     do throws(HostError) { try folder.put(name, bytes, mode: mode, keeps: keeps) } catch {
       throw .host(error)
@@ -184,11 +183,11 @@ public final class StageWriter: Sendable {
 
   private func put(
     _ stream: PieceStream, as name: String, mode: UInt16, in folder: borrowing HostFolder
-  ) throws(PublishingError) -> StagedFile.Content {
-    let file = try PublishingError.host { () throws(HostError) in try folder.create(name, mode: mode) }
+  ) throws(StagingError) -> StagedFile.Content {
+    let file = try StagingError.host { () throws(HostError) in try folder.create(name, mode: mode) }
     var size = 0
     var hash = SHA256()
-    _ = try stream.read { bytes throws(PublishingError) in
+    _ = try stream.read { bytes throws(StagingError) in
       do throws(HostError) { try file.write(bytes) } catch { throw .host(error) }
       size += bytes.count
       hash.update(bytes)
@@ -209,8 +208,8 @@ final class FormerFolder: Sendable {
   }
 
   /// The folder in it; `nil` when there is none by that name.
-  func open(_ name: String) throws(PublishingError) -> FormerFolder? {
-    try PublishingError.host { () throws(HostError) in
+  func open(_ name: String) throws(StagingError) -> FormerFolder? {
+    try StagingError.host { () throws(HostError) in
       guard let below = try folder.openIfThere(name) else { return nil }
       return FormerFolder(below)
     }

@@ -6,28 +6,28 @@ internal import Synchronization
 // Taking over former results as they are.
 extension StageWriter {
   /// Takes over what is at the path of the former results; says whether there was anything.
-  func keep(_ parts: ArraySlice<String>) throws(PublishingError) -> Bool {
+  func keep(_ parts: ArraySlice<String>) throws(StagingError) -> Bool {
     var parent = former
     for name in parts.dropLast() { parent = try parent?.open(name) }
     guard let parent, let name = parts.last else { return false }
-    let status = try PublishingError.host { () throws(HostError) in try parent.folder.status(name) }
+    let status = try StagingError.host { () throws(HostError) in try parent.folder.status(name) }
     guard status != nil else { return false }
     keptPaths.withLock { $0.insert(parts.joined(separator: "/")) }
     return true
   }
 
   /// Returns whether the build has written anything, or has left out a part of the previous output.
-  func hasChanges() throws(PublishingError) -> Bool {
+  func hasChanges() throws(StagingError) -> Bool {
     guard let former else { return true }
     let kept = keptPaths.withLock { $0 }
-    return try PublishingError.host { () throws(HostError) in
+    return try StagingError.host { () throws(HostError) in
       guard try stage.list().isEmpty else { return true }
       return try !kept.covers(former.folder)
     }
   }
 
   /// Completes the stage with the parts of the previous output that stay.
-  func linkKeptPaths() throws(PublishingError) {
+  func linkKeptPaths() throws(StagingError) {
     guard let former else { return }
     try link(keptPaths.withLock { $0 }, prefix: "", from: former.folder, to: stage)
   }
@@ -36,9 +36,9 @@ extension StageWriter {
   func linkOrCopy(
     _ name: String, from source: borrowing HostFolder, to destination: borrowing HostFolder,
     as newName: String
-  ) throws(PublishingError) {
+  ) throws(StagingError) {
     if (try? source.link(name, in: destination, as: newName)) != nil { return }
-    try PublishingError.host { () throws(HostError) in
+    try StagingError.host { () throws(HostError) in
       guard try source.status(name)?.kind != .link else {
         return try destination.symlink(newName, to: source.target(of: name))
       }
@@ -49,11 +49,11 @@ extension StageWriter {
   }
 
   /// Takes files out of a node's folder that was taken over, and out of its manifest and its list of digests.
-  public func withdraw(_ paths: Set<String>, of node: String) throws(PublishingError) {
+  public func withdraw(_ paths: Set<String>, of node: String) throws(StagingError) {
     guard let former, !paths.isEmpty else { return }
     keptPaths.withLock { $0.remove(node) }
     try keep(DirectoryEntry(name: node, kind: .directory), from: former.folder, in: stage, depth: 0)
-    try PublishingError.host { () throws(HostError) in
+    try StagingError.host { () throws(HostError) in
       let folder = try stage.open(node)
       let text = try folder.read(NodeManifest.name, limit: 64 << 20)
       var members =
@@ -79,13 +79,13 @@ extension StageWriter {
   private func link(
     _ selection: PathSelection, prefix: String, from source: borrowing HostFolder,
     to destination: borrowing HostFolder
-  ) throws(PublishingError) {
-    for entry in try PublishingError.host({ () throws(HostError) in try source.list() }) {
+  ) throws(StagingError) {
+    for entry in try StagingError.host({ () throws(HostError) in try source.list() }) {
       let path = prefix + entry.name
       if selection.contains(path) {
         try keep(entry, from: source, in: destination, depth: 0)
       } else if selection.hasPaths(below: path) {
-        let subdirectory = try PublishingError.host { () throws(HostError) in try source.open(entry.name) }
+        let subdirectory = try StagingError.host { () throws(HostError) in try source.open(entry.name) }
         try link(
           selection, prefix: path + "/", from: subdirectory,
           to: makeFolder(entry.name, in: destination, isShared: true))
@@ -95,15 +95,15 @@ extension StageWriter {
 
   private func keep(
     _ entry: DirectoryEntry, from old: borrowing HostFolder, in folder: borrowing HostFolder, depth: Int
-  ) throws(PublishingError) {
+  ) throws(StagingError) {
     switch entry.kind {
     case .file, .link:
       try linkOrCopy(entry.name, from: old, to: folder, as: entry.name)
     case .directory:
       guard depth < Self.maximumDepth else { throw .tooDeep(path: old.path + "/" + entry.name) }
-      let source = try PublishingError.host { () throws(HostError) in try old.open(entry.name) }
+      let source = try StagingError.host { () throws(HostError) in try old.open(entry.name) }
       let target = try makeFolder(entry.name, in: folder, isShared: true)
-      for below in try PublishingError.host({ () throws(HostError) in try source.list() }) {
+      for below in try StagingError.host({ () throws(HostError) in try source.list() }) {
         try keep(below, from: source, in: target, depth: depth + 1)
       }
     // Nothing that this tool made: a pipe or a device that somebody put there.

@@ -1,9 +1,9 @@
 import Artifacts
 import Diagnostics
 import Digests
-import Host
 import Encodings
-import Publishing
+import Host
+import OutputStaging
 import Testing
 
 /// A place with profiles and results, for one test.
@@ -31,7 +31,7 @@ struct Site {
     _ work: nonisolated(nonsending) (borrowing FleetStage) async throws -> Value
   ) async throws -> Value {
     try await FleetStage.with(out: out, fleet: fleet, sources: sources ?? self.sources, patience: patience) {
-      stage async throws(PublishingError) -> Result<Value, any Error> in
+      stage async throws(StagingError) -> Result<Value, any Error> in
       do { return .success(try await work(stage)) } catch { return .failure(error) }
     }.get()
   }
@@ -67,7 +67,7 @@ struct Site {
 }
 
 extension StageWriter {
-  func write(_ tree: ArtifactTree, node: String) throws(PublishingError) -> StagedFolder {
+  func write(_ tree: ArtifactTree, node: String) throws(StagingError) -> StagedFolder {
     try write(tree, node: node, header: [JSONValue.Member("node", .string(node))]) { "\($0)" }
   }
 }

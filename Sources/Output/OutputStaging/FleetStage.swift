@@ -27,24 +27,24 @@ public struct FleetStage: ~Copyable {
   ///   - work: Writes into the stage, and commits it.
   public nonisolated(nonsending) static func with<Value>(
     out path: String, fleet: String, sources: ArtifactSources, patience: Int = 10,
-    _ work: nonisolated(nonsending) (borrowing FleetStage) async throws(PublishingError) -> Value
-  ) async throws(PublishingError) -> Value {
+    _ work: nonisolated(nonsending) (borrowing FleetStage) async throws(StagingError) -> Value
+  ) async throws(StagingError) -> Value {
     try checkFormer(path + "/" + fleet)
-    let out = try PublishingError.host { () throws(HostError) in
+    let out = try StagingError.host { () throws(HostError) in
       try HostFile.makeDirectories(path, mode: 0o755)
       return try HostFolder(path)
     }
     let lock = ".\(fleet).lock"
-    let refused = { (refusal: HostLock.Refusal) -> PublishingError in
+    let refused = { (refusal: HostLock.Refusal) -> StagingError in
       switch refusal {
       case .busy(let process): .busy(folder: path + "/" + fleet, process: process)
       case .host(let error): .host(error)
       }
     }
     return try await HostLock.hold(lock, in: out, seconds: patience, refused: refused) {
-      () async throws(PublishingError) in
+      () async throws(StagingError) in
       defer { try? out.remove(lock) }
-      let name = try PublishingError.host { () throws(HostError) in
+      let name = try StagingError.host { () throws(HostError) in
         try sweep(fleet, in: out)
         return stagePrefix(fleet) + Hexadecimal.text(try HostRandom.bytes(6))
       }
@@ -59,8 +59,8 @@ public struct FleetStage: ~Copyable {
 
   private init(
     _ name: String, of fleet: String, in path: String, sources: ArtifactSources
-  ) throws(PublishingError) {
-    let out = try PublishingError.host { () throws(HostError) in try HostFolder(path) }
+  ) throws(StagingError) {
+    let out = try StagingError.host { () throws(HostError) in try HostFolder(path) }
     let former = try Self.openFormer(fleet, in: out)
     do throws(HostError) {
       let stage = try out.make(name, mode: 0o755)
@@ -80,13 +80,13 @@ public struct FleetStage: ~Copyable {
   }
 
   /// The folders and files of the former results, in order of their bytes.
-  public func former() throws(PublishingError) -> [String] {
+  public func former() throws(StagingError) -> [String] {
     guard let former = writer.former else { return [] }
-    return try PublishingError.host { () throws(HostError) in try former.folder.list() }.map(\.name)
+    return try StagingError.host { () throws(HostError) in try former.folder.list() }.map(\.name)
   }
 
   /// The bytes of a file of the former results; `nil` when there is none.
-  public func former(_ path: String) throws(PublishingError) -> [UInt8]? {
+  public func former(_ path: String) throws(StagingError) -> [UInt8]? {
     guard let former = writer.former else { return nil }
     do throws(HostError) { return try former.folder.openBelow(path).readAll(limit: 16 << 20) } catch {
       if error.isAbsence { return nil }
@@ -95,15 +95,15 @@ public struct FleetStage: ~Copyable {
   }
 
   /// Takes over a file or folder of the former results as it is, by links. Says whether there was one.
-  public func keep(_ path: ArtifactPath) throws(PublishingError) -> Bool {
+  public func keep(_ path: ArtifactPath) throws(StagingError) -> Bool {
     let parts = path.description.split(separator: "/").map(String.init)
     return try writer.keep(parts[...])
   }
 
   /// Writes a file to which artifacts can be hard links, and returns its path. It is removed with the stage.
-  public func writeTemporaryFile(_ bytes: [UInt8], named name: String) throws(PublishingError) -> String {
+  public func writeTemporaryFile(_ bytes: [UInt8], named name: String) throws(StagingError) -> String {
     let directory = out.path + "/" + stageName + Self.temporarySuffix
-    try PublishingError.host { () throws(HostError) in
+    try StagingError.host { () throws(HostError) in
       try HostFile.makeDirectories(directory, mode: 0o700)
       try HostFolder(directory).put(name, bytes, mode: 0o644)
     }
@@ -115,7 +115,7 @@ public struct FleetStage: ~Copyable {
   /// - Parameters:
   ///   - files: What was written for the fleet.
   ///   - kept: Folders of the fleet that were taken over.
-  public func writeSums(of files: [StagedFile], kept: [ArtifactPath]) throws(PublishingError) {
+  public func writeSums(of files: [StagedFile], kept: [ArtifactPath]) throws(StagingError) {
     var digests = try writer.formerSums(below: kept.map(\.description), of: out.path + "/" + fleet)
     for file in files {
       if case .file(_, let digest) = file.content { digests[file.path.description] = digest }
@@ -125,7 +125,7 @@ public struct FleetStage: ~Copyable {
 
   /// Sends the stage to the disk and puts it in the place of the former results, in one step. If nothing differs, those
   /// stay in place.
-  public func commit() throws(PublishingError) {
+  public func commit() throws(StagingError) {
     guard try writer.hasChanges() else { return }
     try writer.linkKeptPaths()
     do throws(HostError) { try writer.stage.syncFileSystem() } catch { throw .host(error) }
@@ -133,7 +133,7 @@ public struct FleetStage: ~Copyable {
     try Self.checkFormer(out.path + "/" + fleet)
     let former = try Self.openFormer(fleet, in: out)
     if let former {
-      let loss = try PublishingError.host { () throws(HostError) in
+      let loss = try StagingError.host { () throws(HostError) in
         try OwnWork.objection(toReplacingResults: former.folder.path, by: writer.stage.path)
       }
       if let loss { throw .foreign(loss) }
@@ -154,8 +154,8 @@ public struct FleetStage: ~Copyable {
   private static func stagePrefix(_ fleet: String) -> String { ".\(fleet).stage-" }
 
   /// Refuses what has the name of the results and is not ours.
-  private static func checkFormer(_ path: String) throws(PublishingError) {
-    let objection = try PublishingError.host { () throws(HostError) -> ForeignWork? in
+  private static func checkFormer(_ path: String) throws(StagingError) {
+    let objection = try StagingError.host { () throws(HostError) -> ForeignWork? in
       guard try HostFile.status(path)?.kind == .directory else { return nil }
       return try OwnWork.objection(toReplacingResults: path)
     }
@@ -164,11 +164,11 @@ public struct FleetStage: ~Copyable {
 
   private static func openFormer(
     _ fleet: String, in out: borrowing HostFolder
-  ) throws(PublishingError) -> FormerFolder? {
-    let status = try PublishingError.host { () throws(HostError) in try out.status(fleet) }
+  ) throws(StagingError) -> FormerFolder? {
+    let status = try StagingError.host { () throws(HostError) in try out.status(fleet) }
     guard let status else { return nil }
     guard status.kind == .directory else { throw .notAFolder(out.path + "/" + fleet) }
-    return try PublishingError.host { () throws(HostError) in FormerFolder(try out.open(fleet)) }
+    return try StagingError.host { () throws(HostError) in FormerFolder(try out.open(fleet)) }
   }
 
   /// Removes stages of runs that were killed: the lock is held, so nobody is at work in them.

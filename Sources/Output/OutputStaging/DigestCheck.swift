@@ -24,10 +24,10 @@ struct DigestCheck: ~Copyable {
   }
 
   /// Throws if the file had other content, or was changed while it was read.
-  consuming func finish() throws(PublishingError) {
+  consuming func finish() throws(StagingError) {
     let (path, status, expectedDigest) = (path, status, expectedDigest)
     if isAlreadyVerified {
-      let currentStatus = try PublishingError.host { () throws(HostError) in try HostReader(path).status }
+      let currentStatus = try StagingError.host { () throws(HostError) in try HostReader(path).status }
       guard currentStatus == status else { throw .changed(path: path) }
     } else {
       guard hash.finish() == expectedDigest else { throw .changed(path: path) }

@@ -14,7 +14,7 @@ struct ArtifactDirectory {
   private let depth: Int
 
   /// Returns the entries of the directory. A secret without bytes is left out, but its directory is not.
-  func entries() throws(PublishingError) -> [(name: String, entry: Entry)] {
+  func entries() throws(StagingError) -> [(name: String, entry: Entry)] {
     var entries: [(name: String, entry: Entry)] = []
     var rest = artifacts
     while let first = rest.first {

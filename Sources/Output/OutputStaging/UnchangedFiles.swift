@@ -11,7 +11,7 @@ struct UnchangedFiles {
 
   /// - Parameter directory: The place of the tree in the previous output, or `nil` if it has none.
   init(of tree: ArtifactTree, in directory: FormerFolder?, owner: UInt32, sources: ArtifactSources)
-    throws(PublishingError)
+    throws(StagingError)
   {
     self.owner = owner
     self.sources = sources
@@ -27,7 +27,7 @@ struct UnchangedFiles {
   }
 
   private mutating func compare(_ directory: ArtifactDirectory, with former: FormerFolder?)
-    throws(PublishingError)
+    throws(StagingError)
   {
     guard let former else {
       areAllUnchanged = false
@@ -48,27 +48,27 @@ struct UnchangedFiles {
   }
 
   private func content(of artifact: Artifact, ifStoredAs name: String, in directory: borrowing HostFolder)
-    throws(PublishingError) -> StagedFile.Content?
+    throws(StagingError) -> StagedFile.Content?
   {
     if case .bytes(let bytes) = artifact.content {
-      let isEqual = try PublishingError.host { () throws(HostError) in
+      let isEqual = try StagingError.host { () throws(HostError) in
         try directory.holds(name, bytes, mode: artifact.mode, owner: owner)
       }
       return isEqual ? .file(size: bytes.count, digest: SHA256.digest(of: bytes)) : nil
     }
-    let status = try PublishingError.host { () throws(HostError) in try directory.status(name) }
+    let status = try StagingError.host { () throws(HostError) in try directory.status(name) }
     if case .link(let target) = artifact.content, status?.kind == .link {
-      let formerTarget = try PublishingError.host { () throws(HostError) in try directory.target(of: name) }
+      let formerTarget = try StagingError.host { () throws(HostError) in try directory.target(of: name) }
       return formerTarget == target ? .link(target: target) : nil
     }
     if case .hardLink(let path, let digest, let size) = artifact.content, let status {
-      let source = try PublishingError.host { () throws(HostError) in try HostFile.status(path) }
+      let source = try StagingError.host { () throws(HostError) in try HostFile.status(path) }
       return source?.inode == status.inode ? .file(size: size, digest: digest) : nil
     }
     guard let status, status.kind == .file, status.mode == artifact.mode, status.owner == owner,
       status.links == 1, let stream = PieceStream(artifact.content, sources: sources)
     else { return nil }
-    let reader = try PublishingError.host { () throws(HostError) in try directory.openBelow(name) }
+    let reader = try StagingError.host { () throws(HostError) in try directory.openBelow(name) }
     return try stream.digest(ofFile: reader).map { .file(size: status.size, digest: $0) }
   }
 }

@@ -1,7 +1,7 @@
 import Artifacts
 import Digests
 import Host
-import Publishing
+import OutputStaging
 import Requirements
 import Testing
 
@@ -59,7 +59,7 @@ import Testing
       _ = try put(payload.reversed(), site)
       let frames = site.sources.frames
       #expect(frames.size(of: "server", digest: digest, size: payload.count) == nil)
-      #expect(throws: PublishingError.changed(path: site.profiles + "/server")) { try frames.check() }
+      #expect(throws: StagingError.changed(path: site.profiles + "/server")) { try frames.check() }
     }
   }
 
@@ -71,7 +71,7 @@ import Testing
         _ = try put(bytes, site)
         let frames = site.sources.frames
         #expect(frames.size(of: "server", digest: digest, size: Self.payload.count) == nil)
-        #expect(throws: PublishingError.changed(path: site.profiles + "/server")) { try frames.check() }
+        #expect(throws: StagingError.changed(path: site.profiles + "/server")) { try frames.check() }
       }
     }
   }

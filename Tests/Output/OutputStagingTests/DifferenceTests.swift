@@ -1,7 +1,7 @@
 import Artifacts
 import Digests
 import Host
-import Publishing
+import OutputStaging
 import Testing
 
 @Suite struct DifferenceTests {

@@ -22,7 +22,7 @@ public final class PayloadFrames: Sendable {
   }
 
   /// Where a payload that does not get shorter has none.
-  private typealias Made = Result<Frame?, PublishingError>
+  private typealias Made = Result<Frame?, StagingError>
 
   private let profiles: String
   private let scratch: String
@@ -67,20 +67,20 @@ public final class PayloadFrames: Sendable {
   }
 
   /// Throws what kept a frame from being made: what was planned without it must not be kept.
-  public func check() throws(PublishingError) {
+  public func check() throws(StagingError) {
     for result in made.withLock({ Array($0.values) }) { _ = try result.get() }
   }
 
   /// Hands over a frame's bytes in order, as long as `body` wants more; says whether it wanted all of them.
   func read(
-    _ digest: SHA256Digest, _ body: ([UInt8]) throws(PublishingError) -> Bool
-  ) throws(PublishingError) -> Bool {
+    _ digest: SHA256Digest, _ body: ([UInt8]) throws(StagingError) -> Bool
+  ) throws(StagingError) -> Bool {
     // Whoever names a frame got its size from here.
     guard let frame = try made.withLock({ $0[digest] })?.get() else {
       throw .notCompressed(path: "\(digest)")
     }
     for offset in stride(from: 0, to: frame.size, by: PieceStream.chunk) {
-      let piece = try PublishingError.host { () throws(HostError) in
+      let piece = try StagingError.host { () throws(HostError) in
         try frame.file.read(min(PieceStream.chunk, frame.size - offset), at: offset)
       }
       guard try body(piece) else { return false }
@@ -89,7 +89,7 @@ public final class PayloadFrames: Sendable {
   }
 
   private func make(_ path: String, digest: SHA256Digest, size: Int) -> Made {
-    do throws(PublishingError) {
+    do throws(StagingError) {
       return .success(try compress(ArtifactSources.path(of: path, in: profiles), digest, size))
     } catch {
       return .failure(error)
@@ -98,11 +98,11 @@ public final class PayloadFrames: Sendable {
 
   private func compress(
     _ path: String, _ digest: SHA256Digest, _ size: Int
-  ) throws(PublishingError) -> Frame? {
+  ) throws(StagingError) -> Frame? {
     var written = 0
     let file: HostScratch
     let isWhole: Bool
-    let reader = try PublishingError.host { () throws(HostError) in try HostReader(path) }
+    let reader = try StagingError.host { () throws(HostError) in try HostReader(path) }
     guard reader.status.size == size else { throw .changed(path: path) }
     var check = DigestCheck(of: reader, expecting: digest)
     do throws(HostError) {

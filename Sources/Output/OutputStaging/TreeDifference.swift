@@ -35,7 +35,7 @@ public struct TreeDifference: Hashable, Sendable {
   /// Compares what would be written with what is in a folder, which need not be there.
   public init(
     of tree: ArtifactTree, against folder: String, sources: ArtifactSources
-  ) throws(PublishingError) {
+  ) throws(StagingError) {
     var former: [String: FileKind] = [:]
     do throws(HostError) {
       if try HostFile.status(folder)?.kind == .directory {
@@ -82,17 +82,17 @@ public struct TreeDifference: Hashable, Sendable {
     }
   }
 
-  private static func change(from path: String, to stream: PieceStream, mode: UInt16) throws(PublishingError)
+  private static func change(from path: String, to stream: PieceStream, mode: UInt16) throws(StagingError)
     -> Change?
   {
-    let reader = try PublishingError.host { () throws(HostError) in try HostReader(path) }
+    let reader = try StagingError.host { () throws(HostError) in try HostReader(path) }
     guard try stream.digest(ofFile: reader) != nil else { return .content }
     return reader.status.mode == mode ? nil : .mode(from: reader.status.mode, to: mode)
   }
 
   private static func change(
     from path: String, kind: FileKind, to facts: Facts, mode: UInt16
-  ) throws(PublishingError) -> Change? {
+  ) throws(StagingError) -> Change? {
     do throws(HostError) {
       switch (facts, kind) {
       case (.link(let target), .link): return try HostFile.target(of: path) == target ? nil : .content

@@ -1,8 +1,8 @@
 import Artifacts
 import Digests
-import Host
 import Encodings
-import Publishing
+import Host
+import OutputStaging
 import Testing
 
 @Suite struct StageTests {

@@ -1,7 +1,7 @@
 import Artifacts
 import Digests
 import Host
-import Publishing
+import OutputStaging
 import Requirements
 import Testing
 
@@ -43,7 +43,7 @@ import Testing
         ])
         for content in [file, piece] {
           let nodes = try tree([text("a", "new"), artifact("b", content)])
-          await #expect(throws: PublishingError.changed(path: site.profiles + "/p")) {
+          await #expect(throws: StagingError.changed(path: site.profiles + "/p")) {
             try await site.build([("node01", nodes)])
           }
           try expectFormer(site)
@@ -52,7 +52,7 @@ import Testing
       let absent = try tree([
         artifact("b", .file(path: "none", digest: SHA256.digest(of: []), size: 0))
       ])
-      await #expect(throws: PublishingError.self) { try await site.build([("node01", absent)]) }
+      await #expect(throws: StagingError.self) { try await site.build([("node01", absent)]) }
       try expectFormer(site)
     }
   }
@@ -77,7 +77,7 @@ import Testing
     try await Site.with { site in
       try await buildFormer(site)
       try await site.stage { _ in
-        await #expect(throws: PublishingError.busy(folder: site.fleet, process: HostMachine.process)) {
+        await #expect(throws: StagingError.busy(folder: site.fleet, process: HostMachine.process)) {
           try await site.stage { _ in }
         }
       }
@@ -141,14 +141,14 @@ import Testing
       try HostFile.write([1], to: site.path + "/elsewhere/kept", mode: 0o644)
       try HostFile.makeDirectories(site.out, mode: 0o755)
       try HostFile.link(site.fleet, to: "../elsewhere")
-      await #expect(throws: PublishingError.notAFolder(site.fleet)) { try await site.stage { _ in } }
+      await #expect(throws: StagingError.notAFolder(site.fleet)) { try await site.stage { _ in } }
       try HostFile.removeTree(site.fleet)
       try HostFile.write([2], to: site.fleet, mode: 0o644)
-      await #expect(throws: PublishingError.notAFolder(site.fleet)) { try await site.stage { _ in } }
+      await #expect(throws: StagingError.notAFolder(site.fleet)) { try await site.stage { _ in } }
       try HostFile.removeTree(site.fleet)
 
       // One that comes while the build is at work.
-      await #expect(throws: PublishingError.notAFolder(site.fleet)) {
+      await #expect(throws: StagingError.notAFolder(site.fleet)) {
         try await site.stage { stage in
           _ = try stage.writer.write(tree([text("a", "new")]), node: "node01")
           try HostFile.link(site.fleet, to: "../elsewhere")
@@ -156,7 +156,7 @@ import Testing
         }
       }
       #expect(try HostFile.list(site.path + "/elsewhere").map(\.name) == ["kept"])
-      await #expect(throws: PublishingError.self) { try await site.stage(fleet: "../x") { _ in } }
+      await #expect(throws: StagingError.self) { try await site.stage(fleet: "../x") { _ in } }
     }
   }
 
@@ -184,7 +184,7 @@ import Testing
       defer { _ = try? HostProgram.run(["umount", site.out]) }
       try await buildFormer(site)
       let many = try tree((0..<100).map { try text("d/\($0)", String(repeating: "x", count: 5000)) })
-      let error = await #expect(throws: PublishingError.self) { try await site.build([("node01", many)]) }
+      let error = await #expect(throws: StagingError.self) { try await site.build([("node01", many)]) }
       guard case .host(let cause) = error else {
         Issue.record("\(String(describing: error))")
         return

@@ -3,8 +3,8 @@ public import Diagnostics
 public import Host
 public import SecretStore
 
-/// Why nothing was published. The former results are as they were.
-public enum PublishingError: CommandError, Hashable, Sendable {
+/// An error that keeps a build from replacing `out/FLEET`. The previous output is unchanged.
+public enum StagingError: CommandError, Hashable, Sendable {
   /// The host refused.
   case host(HostError)
   /// Another run writes to the folder; its process, where the system says.
@@ -77,7 +77,7 @@ public enum PublishingError: CommandError, Hashable, Sendable {
   /// Runs a step of the host.
   public static func host<Result: ~Copyable>(
     _ body: () throws(HostError) -> Result
-  ) throws(PublishingError) -> Result {
+  ) throws(StagingError) -> Result {
     do throws(HostError) {
       return try body()
     } catch {

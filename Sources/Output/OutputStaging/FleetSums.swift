@@ -4,7 +4,7 @@ internal import Synchronization
 
 // The list of digests of the fleet's own files: its flake, its pages and its facts.
 extension StageWriter {
-  func writeSums(_ digests: [String: SHA256Digest]) throws(PublishingError) {
+  func writeSums(_ digests: [String: SHA256Digest]) throws(StagingError) {
     let files = digests.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
     let list = DigestList.bytes(of: files.map { (path: $0.key, digest: $0.value) })
     if let former, try hasFile(NodeManifest.sumsName, with: list, in: former) {
@@ -15,10 +15,9 @@ extension StageWriter {
   }
 
   /// Digests of files in folders that were taken over, as far as a build wrote them.
-  func formerSums(below kept: [String], of results: String) throws(PublishingError) -> [String: SHA256Digest]
-  {
+  func formerSums(below kept: [String], of results: String) throws(StagingError) -> [String: SHA256Digest] {
     guard !kept.isEmpty, let former else { return [:] }
-    return try PublishingError.host { () throws(HostError) in
+    return try StagingError.host { () throws(HostError) in
       let folders = Set(kept)
       if try former.folder.status(NodeManifest.sumsName) != nil,
         let digests = DigestList.read(try former.folder.read(NodeManifest.sumsName, limit: 256 << 20))
