@@ -81,9 +81,10 @@ public enum NodeBuilding {
     var draft = NodeDraft(
       node: node, fleet: context.fleet, plan: plan?.value, shape: shape,
       inputs: identity, environment: environment)
-    for entry in ArtifactCatalogue.all where entry.output.map(node.outputs.contains) ?? true {
+    for entry in ArtifactCatalogue.entries where entry.output.map(node.outputs.contains) ?? true {
+      guard let generate = entry.generate else { continue }
       draft.findings = report
-      let emitted = entry.emit(draft)
+      let emitted = generate(draft)
       report.merge(emitted.report)
       draft.artifacts += emitted.value ?? []
       if let files = emitted.value {
@@ -100,8 +101,8 @@ public enum NodeBuilding {
 
   /// What a change of one of a node's files means for it; `nil` for a file that no output has.
   public static func meaning(of change: FileChange, on node: Node) -> ChangeMeaning? {
-    for entry in ArtifactCatalogue.all {
-      if let meaning = entry.meaning(change, node) { return meaning }
+    for entry in ArtifactCatalogue.entries {
+      if let meaning = entry.explainChange?(change, node) { return meaning }
     }
     return nil
   }

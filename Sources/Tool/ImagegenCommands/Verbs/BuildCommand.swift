@@ -89,12 +89,9 @@ enum BuildCommand {
   {
     let fleet: String = "\(session.out)/\(part.context.fleet.name.value)"
     let node: String = "\(fleet)/\(part.nodes.count == 1 ? "\(part.nodes[0])" : "NODE")"
-    let rows: [(output: Output, name: String, path: String)] = [
-      (.netboot, "netboot files", node + "/netboot"), (.nixos, "NixOS flake", fleet + "/flake"),
-      (.cloudInit, "user-data", node + "/cloud-init"), (.units, "systemd units", node + "/units"),
-      (.bundle, "bundle", node + "/bundle"), (.report, "report", node + "/report/index.html"),
-    ]
-    let found: [[String]] = rows.filter { outputs.contains($0.output) }.map { [$0.name, $0.path] }
+    let found: [[String]] = OutputLocation.locations(of: outputs).map {
+      [$0.title, $0.path(fleetDirectory: fleet, nodeDirectory: node)]
+    }
     return String(TextTable.text(found + [["runbook", fleet + "/RUNBOOK.md"]]).dropLast())
   }
 
