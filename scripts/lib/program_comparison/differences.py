@@ -1,0 +1,46 @@
+"""Describes how two results differ, apart from what is random or timed."""
+
+import difflib
+import re
+from collections.abc import Iterator
+
+from .sandbox import Result
+
+SHOWN_LINES = 20
+SHOWN_COLUMNS = 240
+# Each mask has a pattern of command lines, a pattern of streams and paths, and the pattern of what to hide there.
+MASKS = [
+    (r"--version", r"standard output", rb" \(commit [^)]*\)|This build is not optimised.*\n"),
+]
+
+
+def mask(line: str, place: str, content: bytes) -> bytes:
+    for lines, places, hidden in MASKS:
+        if re.search(lines, line) and re.search(places, place):
+            content = re.sub(hidden, b"", content)
+    return content
+
+
+def describe_differences(line: str, old: Result, new: Result) -> Iterator[str]:
+    if old.status != new.status:
+        yield f"status: {old.status} became {new.status}"
+    pairs = {"standard output": (old.output, new.output), "standard error": (old.errors, new.errors)}
+    for path in sorted(old.files.keys() | new.files.keys()):
+        pairs[path] = (describe_file(old, path), describe_file(new, path))
+    for place, (before, after) in pairs.items():
+        if before != after and (before := mask(line, place, before)) != (after := mask(line, place, after)):
+            yield f"{place}:\n{format_difference(before, after)}"
+
+
+def describe_file(result: Result, path: str) -> bytes:
+    return result.files.get(path, b"(not written)\n") or b"(removed)\n"
+
+
+def format_difference(old: bytes, new: bytes) -> str:
+    if b"\0" in old or b"\0" in new:
+        return f"    binary contents differ ({len(old)} and {len(new)} bytes with the mode)"
+    old_lines, new_lines = (content.decode(errors="backslashreplace").split("\n") for content in (old, new))
+    lines = list(difflib.unified_diff(old_lines, new_lines, n=1, lineterm=""))[2:]
+    if len(lines) > SHOWN_LINES:
+        lines[SHOWN_LINES:] = [f"and {len(lines) - SHOWN_LINES} more lines"]
+    return "\n".join(f"    {line[:SHOWN_COLUMNS]}" for line in lines)
