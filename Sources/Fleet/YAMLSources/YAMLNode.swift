@@ -32,6 +32,27 @@ public struct YAMLNode: Hashable, Sendable {
     guard case .scalar(let text, isPlain: true) = content else { return false }
     return text.isEmpty || text == "null" || text == "~"
   }
+
+  /// The text of a scalar, or `nil` for a list or a mapping.
+  @inlinable public var scalarText: String? {
+    if case .scalar(let text, _) = content { text } else { nil }
+  }
+
+  /// The entries of a mapping. Other nodes have none.
+  @inlinable public var entries: [YAMLEntry] {
+    if case .mapping(let entries) = content { entries } else { [] }
+  }
+
+  /// The elements of a list. Other nodes have none.
+  @inlinable public var elements: [YAMLNode] {
+    if case .sequence(let elements) = content { elements } else { [] }
+  }
+
+  /// Returns the value of the mapping's entry with this key, or `nil` if there is none.
+  public func member(named key: String) -> YAMLNode? {
+    guard case .mapping(let entries) = content else { return nil }
+    return entries.indices.first { entries[$0].key == key }.map { entries[$0].value }
+  }
 }
 
 /// A key of a mapping and its value.

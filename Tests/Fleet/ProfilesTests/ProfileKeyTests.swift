@@ -87,7 +87,7 @@ import Testing
     let leading = try #require(try model(of: nil, value: "", hasLeader: true))
     var count = 0
     for key in ProfileManual.keys {
-      guard case .value(let standard) = key.field.standard else { continue }
+      guard case .value(let standard) = key.field.documentedDefault else { continue }
       // A build step needs a git repository. Tests/Output/Shipping/test_build_steps.py tries its defaults.
       guard key.path.dropLast().last != "build" else { continue }
       // The base has a program. Tests/Output/Shipping/test_containers.py tries this one.

@@ -7,7 +7,7 @@ internal import YAMLSources
 /// Nothing is reported here: a text that its grammar refused was reported by the validation, and is
 /// as good as absent.
 extension YAMLNode {
-  var origin: Origin { .profile(span) }
+  subscript(key: String) -> YAMLNode? { member(named: key) }
 
   /// The value of this scalar.
   func sourced<Value>(_ make: (String) -> Value?) -> Sourced<Value>? {
@@ -58,8 +58,4 @@ extension YAMLNode {
       Name(entry.key).map { (Sourced($0, .profile(entry.keySpan)), entry.value) }
     }
   }
-}
-
-extension YAMLEntry {
-  var origin: Origin { .profile(keySpan) }
 }

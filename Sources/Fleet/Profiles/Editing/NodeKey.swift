@@ -19,7 +19,7 @@ public struct NodeKey: Hashable, Comparable, Sendable, CustomStringConvertible {
       switch type {
       case .variants(let objects):
         let fields: [Field] = objects.flatMap(\.fields)
-        guard let index = fields.firstIndex(where: { $0.key == word }) else { return nil }
+        guard let index = fields.firstIndex(where: { $0.name == word }) else { return nil }
         type = fields[index].type
         rank.append(index)
       case .map(let key, let value):

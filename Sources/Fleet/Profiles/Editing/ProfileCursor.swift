@@ -59,7 +59,7 @@ public struct ProfileCursor {
   /// The manual of the key; `nil` for values, and for names that a fleet chooses.
   public var key: ProfileKey? {
     guard case .key(let others) = part else { return nil }
-    return place.fields(beside: others + [word]).first { $0.field.key == word }?.place.manual
+    return place.fields(beside: others + [word]).first { $0.field.name == word }?.place.manual
   }
 
   /// The file of the service, role or node that the word names.

@@ -39,12 +39,12 @@ public struct ProfileProposals {
     switch cursor.part {
     case .key(let others):
       let fields = cursor.place.fields(beside: others).map { $0.field }
-      var keys = fields.map { Word(text: $0.key, summary: $0.summary) }
+      var keys = fields.map { Word(text: $0.name, summary: $0.summary) }
       // A key that has its colon may have an operator already.
       if !hasColon, case .profile(let kind, _) = file, kind.isComposed {
-        for field in fields where field.needsExplicitReplacement && !others.contains(field.key) {
-          keys.append(Word(text: field.key + "+", summary: "Adds to the inherited \(field.key)."))
-          keys.append(Word(text: field.key + "=", summary: "Replaces the inherited \(field.key)."))
+        for field in fields where field.needsExplicitReplacement && !others.contains(field.name) {
+          keys.append(Word(text: field.name + "+", summary: "Adds to the inherited \(field.name)."))
+          keys.append(Word(text: field.name + "=", summary: "Replaces the inherited \(field.name)."))
         }
       }
       var taken = Set(others)

@@ -64,16 +64,16 @@ struct SchemaPlace {
   func fields(beside keys: [String]) -> [(field: Field, place: SchemaPlace)] {
     switch type {
     case .object(let object) where place == .fleet && path == ["defaults"]:
-      return object.fields.map { ($0, SchemaPlace($0.type, .node, [$0.key])) }
+      return object.fields.map { ($0, SchemaPlace($0.type, .node, [$0.name])) }
     case .object(let object): return below(object.fields)
     case .variants(let objects):
-      let chosen = objects.filter { keys.contains($0.fields[0].key) }
+      let chosen = objects.filter { keys.contains($0.fields[0].name) }
       return below((chosen.isEmpty ? objects : chosen).flatMap(\.fields))
     case .either(_, let long): return SchemaPlace(long, place, path).fields(beside: keys)
     case .value where keys.isEmpty: return ReferenceSchema.variants.flatMap { Self.fields(of: $0).prefix(1) }
     case .value, .content:
       let reference = ReferenceSchema.variants.first { variant in
-        keys.contains(variant.fields[0].key) && keys.allSatisfy { variant.field($0) != nil }
+        keys.contains(variant.fields[0].name) && keys.allSatisfy { variant.field(named: $0) != nil }
       }
       return reference.map { Self.fields(of: $0) } ?? []
     case .scalar, .list, .additive, .map: return []
@@ -82,7 +82,7 @@ struct SchemaPlace {
 
   /// The value of one of its mapping's keys.
   func value(of key: String, among keys: [String]) -> SchemaPlace? {
-    if let known = fields(beside: keys).first(where: { $0.field.key == key }) { return known.place }
+    if let known = fields(beside: keys).first(where: { $0.field.name == key }) { return known.place }
     switch type {
     case .map(_, let value) where namedByKey == .service: return SchemaPlace(value, .service, [])
     case .map(_, let value): return SchemaPlace(value, place, path + ["NAME"])
@@ -93,13 +93,13 @@ struct SchemaPlace {
   }
 
   private func below(_ fields: [Field]) -> [(field: Field, place: SchemaPlace)] {
-    fields.map { ($0, SchemaPlace($0.type, place, path + [$0.key])) }
+    fields.map { ($0, SchemaPlace($0.type, place, path + [$0.name])) }
   }
 
   private static func fields(of reference: ObjectSchema) -> [(field: Field, place: SchemaPlace)] {
-    let leading = reference.fields[0].key
+    let leading = reference.fields[0].name
     return reference.fields.map {
-      ($0, SchemaPlace($0.type, .reference, $0.key == leading ? [leading] : [leading, $0.key]))
+      ($0, SchemaPlace($0.type, .reference, $0.name == leading ? [leading] : [leading, $0.name]))
     }
   }
 }

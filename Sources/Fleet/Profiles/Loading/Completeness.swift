@@ -15,11 +15,11 @@ struct Completeness {
   private mutating func visit(_ node: YAMLNode, as schema: ObjectSchema) {
     guard case .mapping(let entries) = node.content else { return }
     for field in schema.fields {
-      if let entry = entries.first(where: { $0.key == field.key }) {
-        visit(entry.value, as: field.type, key: field.key)
+      if let entry = entries.first(where: { $0.key == field.name }) {
+        visit(entry.value, as: field.type, key: field.name)
       } else if field.isRequired {
         let ways = [field] + field.alternatives.compactMap(schema.field)
-        if ways.contains(where: { node[$0.key] != nil || Self.isMisspelt($0, entries, schema.fields) }) {
+        if ways.contains(where: { node[$0.name] != nil || Self.isMisspelt($0, entries, schema.fields) }) {
           continue
         }
         report.add(.missingKey(field, of: schema, at: node.span))
@@ -40,10 +40,10 @@ struct Completeness {
 
   private mutating func visitVariant(_ node: YAMLNode, _ schemas: [ObjectSchema], key: String) {
     guard case .mapping(let entries) = node.content else { return }
-    let telling = schemas.compactMap { $0.fields.first?.key }
-    let schema = schemas.first { schema in entries.contains { $0.key == schema.fields.first?.key } }
+    let telling = schemas.compactMap { $0.fields.first?.name }
+    let schema = schemas.first { schema in entries.contains { $0.key == schema.fields.first?.name } }
     if let schema { return visit(node, as: schema) }
-    let isKnown = entries.allSatisfy { entry in schemas.contains { $0.field(entry.key) != nil } }
+    let isKnown = entries.allSatisfy { entry in schemas.contains { $0.field(named: entry.key) != nil } }
     guard isKnown else { return }
     let needsCustomLayout = telling.contains("layout") && node["partitions"] != nil
     let help: String? = needsCustomLayout ? "add `layout: custom`, since the disk has `partitions`" : nil
@@ -52,9 +52,9 @@ struct Completeness {
 
   /// Whether a key that nobody knows is most likely this one: then that has been said.
   private static func isMisspelt(_ field: Field, _ entries: [YAMLEntry], _ fields: [Field]) -> Bool {
-    let known = fields.map(\.key)
+    let known = fields.map(\.name)
     return entries.contains {
-      !known.contains($0.key) && Suggestion.nearest(to: $0.key, in: known) == field.key
+      !known.contains($0.key) && Suggestion.nearest(to: $0.key, in: known) == field.name
     }
   }
 }
@@ -62,8 +62,8 @@ struct Completeness {
 extension Diagnostic {
   static func missingKey(_ field: Field, of schema: ObjectSchema, at span: Span) -> Diagnostic {
     Diagnostic(
-      ProfileRules.missingKey, "\(schema.title) needs \(field.key)", at: span,
-      help: "add `\(field.key)`: \(field.summary.asHelp)")
+      ProfileRules.missingKey, "\(schema.title) needs \(field.name)", at: span,
+      help: "add `\(field.name)`: \(field.summary.asHelp)")
   }
 
   static func missingOneOf(_ keys: [String], of name: String, at span: Span, help: String? = nil)

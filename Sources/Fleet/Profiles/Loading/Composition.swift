@@ -28,7 +28,7 @@ struct Composition {
     case .variants(let schemas)?:
       // Another telling key makes it another thing: nothing of the old one is left.
       mergeEntries(Self.isOther(over, schemas, than: base) ? nil : base, over) { key in
-        schemas.lazy.compactMap { $0.field(key) }.first
+        schemas.lazy.compactMap { $0.field(named: key) }.first
       }
     case .either(_, let long)?:
       if case .mapping = over.content { merge(Self.mapping(base), over, as: long) } else { over }
@@ -37,7 +37,7 @@ struct Composition {
   }
 
   private static func isOther(_ over: YAMLNode, _ schemas: [ObjectSchema], than base: YAMLNode?) -> Bool {
-    let telling = Set(schemas.compactMap { $0.fields.first?.key })
+    let telling = Set(schemas.compactMap { $0.fields.first?.name })
     let keys = { (node: YAMLNode) in Set(node.entries.map(\.key)).intersection(telling) }
     return base.map { !keys(over).isEmpty && keys($0) != keys(over) } ?? false
   }
@@ -110,8 +110,8 @@ struct Composition {
 
   /// What `key+` and `key-` change where no profile has set the list.
   private func standardList(of field: Field?, at span: Span) -> YAMLNode {
-    var words = field?.key == "outputs" ? standardOutputs.map(\.rawValue) : []
-    if case .value(let list)? = field?.standard {
+    var words = field?.name == "outputs" ? standardOutputs.map(\.rawValue) : []
+    if case .value(let list)? = field?.documentedDefault {
       words = list.split { "[], ".contains($0) }.map(String.init)
     }
     let items = words.map { YAMLNode(content: .scalar($0, isPlain: true), span: span) }

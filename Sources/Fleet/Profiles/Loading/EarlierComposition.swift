@@ -8,7 +8,7 @@ enum EarlierComposition {
   static func difference(_ change: YAMLEntry, of field: Field, from former: YAMLNode?, to result: YAMLNode)
     -> Diagnostic?
   {
-    let key = field.key
+    let key = field.name
     switch (field.type, ListOperator.split(change.key).listOperator) {
     // They refused null in a file's content, and a list of modules.
     case (.content, nil) where !hasNull(change.value):

@@ -104,7 +104,7 @@ struct ProfileDocument {
     _ entries: [YAMLEntry], _ kind: DocumentKind, at span: Span
   ) -> (diagnostic: Diagnostic, isOther: Bool)? {
     let keys = entries.map(\.key)
-    let known = kind.schema.fields.map(\.key)
+    let known = kind.schema.fields.map(\.name)
     // A key that is nearly the one is reported as unknown, with the right one.
     let isMisspelt = keys.contains {
       !known.contains($0) && Suggestion.nearest(to: $0, in: known) == kind.rawValue

@@ -140,7 +140,7 @@ struct EffectCheck {
     case .variants(let variants): objects = variants
     }
     return node.entries.flatMap { entry -> [Placed] in
-      guard let field = objects.lazy.compactMap({ $0.field(entry.key) }).first else { return [] }
+      guard let field = objects.lazy.compactMap({ $0.field(named: entry.key) }).first else { return [] }
       let path = path + [entry.key]
       guard let lack = field.effect?.lack(on: circumstances, siblings: node), asks(entry.value, of: field)
       else {
@@ -156,7 +156,7 @@ struct EffectCheck {
   /// Whether a value asks for anything: an empty one, `false` and the default do not.
   private static func asks(_ value: YAMLNode, of field: Field) -> Bool {
     guard let text = value.scalarText else { return !value.elements.isEmpty || !value.entries.isEmpty }
-    if case .value(text)? = field.standard { return false }
+    if case .value(text)? = field.documentedDefault { return false }
     return !value.isNull && Grammar.truth(text) != false
   }
 }

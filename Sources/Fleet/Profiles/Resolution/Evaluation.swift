@@ -134,13 +134,13 @@ struct Evaluation {
     guard entries.contains(where: { $0.key == "as" && $0.value.scalarText?.contains("{") == true }),
       let leading = Reference.leadingEntry(entries),
       let schema = ReferenceSchema.variant(startedBy: leading.key),
-      let other = entries.first(where: { schema.field($0.key) == nil })
+      let other = entries.first(where: { schema.field(named: $0.key) == nil })
     else { return }
     report.add(
       Diagnostic(
         ProfileRules.unknownReference,
         "{\(leading.key): …} has no key \(other.key), so it is written as a table",
-        at: other.keySpan, help: Self.suggestion(for: other.key, among: schema.fields.map(\.key)),
+        at: other.keySpan, help: Self.suggestion(for: other.key, among: schema.fields.map(\.name)),
         severity: .warning))
   }
 

@@ -180,7 +180,7 @@ extension Reference {
       let word = name()
       switch rest.popFirst() {
       case UInt8(ascii: "}"): return (key, word)
-      case UInt8(ascii: ","): return schema.field(name()) == nil ? nil : (key, word)
+      case UInt8(ascii: ","): return schema.field(named: name()) == nil ? nil : (key, word)
       default: return nil
       }
     }

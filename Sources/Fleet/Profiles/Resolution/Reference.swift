@@ -9,7 +9,8 @@ enum Reference {
     else {
       return false
     }
-    guard let word = leading.value.scalarText, entries.allSatisfy({ schema.field($0.key) != nil }) else {
+    guard let word = leading.value.scalarText, entries.allSatisfy({ schema.field(named: $0.key) != nil })
+    else {
       return false
     }
     // A table of a program that has both keys is none.

@@ -60,7 +60,7 @@ enum ContainerHabits {
 
   /// A size, which is all that the short form of a state directory has.
   static let stateSize: ScalarType = ScalarType(
-    Grammar.size.expected, pattern: Grammar.size.pattern,
+    Grammar.size.scalarType.expected, pattern: Grammar.size.scalarType.pattern,
     help: { (text: String) -> String? in
       text.hasPrefix("/") ? "write `{at: \(text)}` for its path in a container" : nil
     }, accepts: Grammar.size.accepts)

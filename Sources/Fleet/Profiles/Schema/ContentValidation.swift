@@ -10,7 +10,7 @@ extension SchemaValidation {
     guard let leading = Reference.leadingEntry(entries),
       let schema = ReferenceSchema.variant(startedBy: leading.key)
     else {
-      let known = ReferenceSchema.variants.compactMap { $0.fields.first?.key }
+      let known = ReferenceSchema.variants.compactMap { $0.fields.first?.name }
       report.add(
         Diagnostic(
           ProfileRules.unknownKey, "unknown reference \(quoted(first.key))", at: first.keySpan,

@@ -13,30 +13,31 @@ enum Grammar {
   static let lines = ScalarType("a string of at most 65536 bytes", listShorthand: .never) {
     $0.utf8.count <= 65536
   }
-  static let name = ScalarType(
+  static let name: ParsedGrammar<Name> = ScalarType(
     "a name: a lower-case letter, then letters, digits and single hyphens, at most 63 characters",
     pattern: "^[a-z][a-z0-9]*(-[a-z0-9]+)*$", isUnique: true
-  ) { Name($0) != nil }
+  ) { Name($0) != nil }.parsed(by: Name.init)
   /// The last label has a letter: with digits alone the name would be read as an address (RFC 3696, 2).
-  static let domain = ScalarType(
+  static let domain: ParsedGrammar<DomainName> = ScalarType(
     "a DNS name in lower case", pattern: "^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$"
-  ) { text in DomainName(text) != nil && !isNumber(text.split(separator: ".").last ?? "") }
+  ) { text in DomainName(text) != nil && !isNumber(text.split(separator: ".").last ?? "") }.parsed(
+    by: DomainName.init)
   /// Leaves room for the longest host name in front.
-  static let nodeDomain = ScalarType(
+  static let nodeDomain: ParsedGrammar<DomainName> = ScalarType(
     "a DNS name in lower case, at most 189 characters", pattern: "^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$"
-  ) { domain.accepts($0) && $0.utf8.count <= 189 }
-  static let hostLabel = ScalarType(
+  ) { domain.accepts($0) && $0.utf8.count <= 189 }.parsed(by: DomainName.init)
+  static let hostLabel: ParsedGrammar<DomainName> = ScalarType(
     "a host name without a domain, with at least one letter", pattern: "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$"
   ) { text in
     DomainName(text) != nil && !text.contains(".") && text.utf8.count <= 63 && !isNumber(text[...])
-  }
-  static let account = ScalarType("a user name", pattern: "^[a-z_][a-z0-9_-]*$") {
+  }.parsed(by: DomainName.init)
+  static let account: ParsedGrammar<AccountName> = ScalarType("a user name", pattern: "^[a-z_][a-z0-9_-]*$") {
     AccountName($0) != nil
-  }
-  static let variable = ScalarType(
+  }.parsed(by: AccountName.init)
+  static let variable: ParsedGrammar<VariableName> = ScalarType(
     "a variable name: a letter or underscore, then letters, digits and underscores",
     pattern: "^[A-Za-z_][A-Za-z0-9_]*$"
-  ) { VariableName($0) != nil }
+  ) { VariableName($0) != nil }.parsed(by: VariableName.init)
   static let directive = ScalarType(
     "a systemd directive such as ProtectSystem", pattern: "^[A-Z][A-Za-z0-9]*$"
   ) { text in
@@ -45,7 +46,9 @@ enum Grammar {
         (65...90).contains($0) || (97...122).contains($0) || (48...57).contains($0)
       }
   }
-  static let boolean = ScalarType("true or false", .boolean, aliases: booleanSpellings) { truth($0) != nil }
+  static let boolean: ParsedGrammar<Bool> = ScalarType("true or false", .boolean, aliases: booleanSpellings) {
+    truth($0) != nil
+  }.parsed(by: truth)
 
   /// The words for a boolean in YAML 1.1 and 1.2, each with its usual spelling.
   static let booleanSpellings: [String: String] = [
@@ -71,28 +74,35 @@ enum Grammar {
       })
   }
 
-  static let address = ScalarType("an IPv4 or IPv6 address", isUnique: true) { IPAddress($0) != nil }
-  static let nodeAddress = ScalarType("an IPv4 or IPv6 address, dhcp or slaac", isUnique: true) {
+  static let address: ParsedGrammar<IPAddress> = ScalarType("an IPv4 or IPv6 address", isUnique: true) {
+    IPAddress($0) != nil
+  }.parsed(by: IPAddress.init)
+  static let nodeAddress: ParsedGrammar<NodeAddress> = ScalarType(
+    "an IPv4 or IPv6 address, dhcp or slaac", isUnique: true
+  ) {
     NodeAddress($0) != nil
-  }
-  static let block = ScalarType(
+  }.parsed(by: NodeAddress.init)
+  static let block: ParsedGrammar<AddressBlock> = ScalarType(
     "a network such as 192.168.100.0/24, with all host bits zero",
     help: { text in
       guard case .fixed(let address, let prefix?)? = NodeAddress(text) else { return nil }
       return "did you mean \(address.masked(to: prefix))/\(prefix)?"
-    }, accepts: { AddressBlock($0) != nil })
+    }, accepts: { AddressBlock($0) != nil }
+  ).parsed(by: AddressBlock.init)
   static let host = ScalarType("a host name or an address", isUnique: true) {
     IPAddress($0) != nil || domain.accepts($0)
   }
-  static let mac = ScalarType(
+  static let mac: ParsedGrammar<MACAddress> = ScalarType(
     "a MAC address such as 52:54:00:00:01:01",
     pattern: "^([0-9A-Fa-f]{2}([:-]?[0-9A-Fa-f]{2}){5}|[0-9A-Fa-f]{4}(\\.[0-9A-Fa-f]{4}){2})$", isUnique: true
-  ) { MACAddress($0).map { $0.isUnicast && $0.bits != 0 } ?? false }
+  ) { MACAddress($0).map { $0.isUnicast && $0.bits != 0 } ?? false }.parsed(by: MACAddress.init)
   /// What `ByteCount` reads.
   static let sizePattern = "[0-9]+(\\.[0-9]+)? ?([BbKkMmGgTt]|[KkMmGgTt][Ii]?[Bb])"
-  static let size = ScalarType("a size such as 512MiB or 960GB", pattern: "^\(sizePattern)$") {
+  static let size: ParsedGrammar<ByteCount> = ScalarType(
+    "a size such as 512MiB or 960GB", pattern: "^\(sizePattern)$"
+  ) {
     ByteCount($0).map { $0.bytes > 0 } ?? false
-  }
+  }.parsed(by: ByteCount.init)
   static let volumeSize = ScalarType(
     "a size such as 80GiB, rest or shared", pattern: "^(\(sizePattern)|rest|shared)$"
   ) { $0 == "rest" || $0 == "shared" || space.accepts($0) }
@@ -109,41 +119,48 @@ enum Grammar {
       && text.utf8.allSatisfy { isFileNameByte($0) || [47, 58, 61].contains($0) }
   }
   private static let durationPattern = "^([0-9]+(\\.[0-9]+)? ?[a-z]+ ?)+$"
-  static let duration = ScalarType("a duration such as 90s, at most 366d", pattern: durationPattern) { text in
+  static let duration: ParsedGrammar<TimeSpan> = ScalarType(
+    "a duration such as 90s, at most 366d", pattern: durationPattern
+  ) { text in
     TimeSpan(text).map { $0.milliseconds <= longest } ?? false
-  }
+  }.parsed(by: TimeSpan.init)
   /// For values that a program gets as written.
   static let passedDuration = ScalarType("a duration such as 90s, at most 366d") { text in
     let digits = text.prefix { $0.isASCII && $0.isNumber }
     return duration.accepts(text) && ["ms", "s", "min", "h", "d"].contains(text[digits.endIndex...])
   }
   /// systemd takes a time limit of zero for none at all (systemd.service(5)).
-  static let limit = ScalarType(
+  static let limit: ParsedGrammar<TimeSpan> = ScalarType(
     "a duration such as 90s, greater than 0 and at most 366d", pattern: durationPattern
   ) { text in
     TimeSpan(text).map { (1...longest).contains($0.milliseconds) } ?? false
-  }
+  }.parsed(by: TimeSpan.init)
   /// A node that nobody confirms goes back that much later.
-  static let steadiness = ScalarType("a duration such as 5s, at most 1h", pattern: durationPattern) { text in
+  static let steadiness: ParsedGrammar<TimeSpan> = ScalarType(
+    "a duration such as 5s, at most 1h", pattern: durationPattern
+  ) { text in
     TimeSpan(text).map { $0 <= .seconds(3600) } ?? false
-  }
+  }.parsed(by: TimeSpan.init)
   private static let longest = 366 * 86_400_000
-  static let mode = ScalarType(
+  static let mode: ParsedGrammar<FileMode> = ScalarType(
     "octal permissions such as 0640", pattern: "^(0o?)?[0-7]{3}$"
-  ) { FileMode($0) != nil }
+  ) { FileMode($0) != nil }.parsed(by: FileMode.init)
   /// The path of a file. A final slash is refused, because it may mean a file inside that directory.
-  static let path = ScalarType(
+  static let path: ParsedGrammar<TargetPath> = ScalarType(
     "an absolute path", pattern: "^/[^ ]+$", isUnique: true, normalize: PathText.normalized,
     refusal: PathText.refusal
   ) { text in
     TargetPath(text) != nil && text.split(separator: "/").allSatisfy { $0.utf8.count <= 255 }
-  }
-  static let directoryPath: ScalarType = ScalarType(
-    path.expected, pattern: path.pattern, isUnique: true, normalize: PathText.normalizedDirectory,
-    refusal: PathText.refusal, accepts: path.accepts)
+  }.parsed(by: TargetPath.init)
+  static let directoryPath: ParsedGrammar<TargetPath> = ScalarType(
+    path.scalarType.expected, pattern: path.scalarType.pattern, isUnique: true,
+    normalize: PathText.normalizedDirectory,
+    refusal: PathText.refusal, accepts: path.accepts
+  ).parsed(by: TargetPath.init)
   /// The path of a file or a directory. It keeps a final slash until it is known which of the two it names.
   static let fileOrDirectoryPath: ScalarType = ScalarType(
-    path.expected, pattern: path.pattern, normalize: PathText.normalized, refusal: PathText.refusal,
+    path.scalarType.expected, pattern: path.scalarType.pattern, normalize: PathText.normalized,
+    refusal: PathText.refusal,
     accepts: { path.accepts($0.hasSuffix("/") ? String($0.dropLast()) : $0) })
   /// The rules for disks judge the path itself.
   static let mountPath: ScalarType = ScalarType(
@@ -222,9 +239,9 @@ enum Grammar {
     .contains { text.hasSuffix("." + $0) }
   }
 
-  static let digest = ScalarType(
+  static let digest: ParsedGrammar<SHA256Digest> = ScalarType(
     "a SHA-256 digest: 64 hexadecimal digits", pattern: "^[0-9A-Fa-f]{64}$"
-  ) { sha256($0) != nil }
+  ) { sha256($0) != nil }.parsed(by: sha256)
   /// Windows prints digests in capitals.
   static func sha256(_ text: String) -> SHA256Digest? { SHA256Digest(text.lowercased()) }
   static let version = ScalarType("a version such as 0.1.0", pattern: "^[0-9]+\\.[0-9]+\\.[0-9]+$") {
@@ -257,10 +274,10 @@ enum Grammar {
     return parts.count == 2 && Name(String(parts[0])) != nil && fileName.accepts(String(parts[1]))
       && !parts[1].contains("+")
   }
-  static let dependency = ScalarType(
+  static let dependency: ParsedGrammar<DependencyName> = ScalarType(
     "a service, optionally with .started, .ready, .healthy or .joined, such as chainfire.joined",
     pattern: "^[a-z][a-z0-9-]*(\\.(started|ready|healthy|joined))?$", isUnique: true
-  ) { DependencyName($0) != nil }
+  ) { DependencyName($0) != nil }.parsed(by: DependencyName.init)
   static let url = ScalarType("a URL", pattern: "^(https?|man|file|info):.+$") { text in
     text.utf8.allSatisfy { (33...126).contains($0) }
       && ["https://", "http://", "man:", "file:", "info:"].contains { text.hasPrefix($0) }
@@ -287,12 +304,12 @@ enum Grammar {
     (1...4096).contains(text.utf8.count) && text.utf8.allSatisfy { (32...126).contains($0) }
       && text.utf8.first != 32 && text.utf8.last != 32
   }
-  static let port = integer(1...65535, "a port from 1 to 65535")
+  static let port: ParsedGrammar<Int> = integer(1...65535, "a port from 1 to 65535")
 
-  static func integer(_ range: ClosedRange<Int>, _ expected: String) -> ScalarType {
+  static func integer(_ range: ClosedRange<Int>, _ expected: String) -> ParsedGrammar<Int> {
     ScalarType(expected, .integer, range: range) { text in
       decimal(text).map(range.contains) ?? false
-    }
+    }.parsed(by: decimal)
   }
 
   static func choice(_ words: [String], aliases: [String: String] = [:]) -> ScalarType {
@@ -301,9 +318,14 @@ enum Grammar {
     }
   }
 
-  static func choice<Word: RawRepresentable & CaseIterable>(_ type: Word.Type) -> ScalarType
+  static func choice<Word: RawRepresentable & CaseIterable>(_ type: Word.Type) -> ParsedGrammar<Word>
   where Word.RawValue == String {
-    choice(type.allCases.map(\.rawValue))
+    choice(type.allCases.map(\.rawValue)).parsed { Word(rawValue: $0) }
+  }
+
+  /// Returns the grammar whose words are the raw values of the enum that the key's declaration names.
+  static func cases<Word: RawRepresentable<String> & CaseIterable>() -> ParsedGrammar<Word> {
+    choice(Word.allCases.map(\.rawValue)).parsed { Word(rawValue: $0) }
   }
 
   /// A whole number in decimal without sign games: `-1`, `0`, `42`, never `+1`, `01` or `0x1`.

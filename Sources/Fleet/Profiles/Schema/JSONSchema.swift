@@ -88,35 +88,35 @@ private struct SchemaDefinitions {
     var properties: [JSONValue.Member] = []
     for field in object.fields {
       let type = schema(of: field.type, isComposed: isComposed)
-      let summary = field.summary + (field.standard.map { " Default: \($0.text)." } ?? "")
+      let summary = field.summary + (field.documentedDefault.map { " Default: \($0.text)." } ?? "")
       properties.append(
         JSONValue.Member(
-          field.key,
+          field.name,
           described(type, summary, allowsNull: !field.isRequired && (isComposed || field.type.mayBeEmpty))))
       if isComposed, case .content = field.type {
         properties.append(
           JSONValue.Member(
-            field.key + "+", described(type, "Changes keys of \(field.key).", allowsNull: false)))
+            field.name + "+", described(type, "Changes keys of \(field.name).", allowsNull: false)))
       }
       if isComposed, field.acceptsReplaceOperator {
         properties.append(
           JSONValue.Member(
-            field.key + "=", described(type, "Replaces all of \(field.key).", allowsNull: false)))
+            field.name + "=", described(type, "Replaces all of \(field.name).", allowsNull: false)))
       }
-      if isComposed, field.isAdded, field.type.isExtended {
+      if isComposed, field.acceptsListOperators, field.type.isExtended {
         properties.append(
           JSONValue.Member(
-            field.key + "+", described(type, "Adds entries to \(field.key).", allowsNull: false)))
+            field.name + "+", described(type, "Adds entries to \(field.name).", allowsNull: false)))
         properties.append(
           JSONValue.Member(
-            field.key + "-", described(type, "Removes entries from \(field.key).", allowsNull: false)))
+            field.name + "-", described(type, "Removes entries from \(field.name).", allowsNull: false)))
       }
     }
     let needed = object.fields.filter { $0.isRequired && (!isComposed || isDocument) }
-    let required = needed.filter { $0.alternatives.isEmpty }.map(\.key)
-    let choices = needed.filter { !$0.alternatives.isEmpty }.map { anyKey([$0.key] + $0.alternatives) }
+    let required = needed.filter { $0.alternatives.isEmpty }.map(\.name)
+    let choices = needed.filter { !$0.alternatives.isEmpty }.map { anyKey([$0.name] + $0.alternatives) }
     let pairs: [JSONValue.Member] = needed.filter { !$0.companions.isEmpty }.map {
-      JSONValue.Member($0.key, anyKey($0.companions))
+      JSONValue.Member($0.name, anyKey($0.companions))
     }
     return .object([
       "type": .string("object"),

@@ -2,16 +2,17 @@ internal import Diagnostics
 internal import FleetModel
 
 extension Grammar {
-  static let portOrRange: ScalarType = ScalarType(
+  static let portOrRange: ParsedGrammar<PortRange> = ScalarType(
     "a port from 1 to 65535, or a range such as 30000-32767", .integer, range: 1...65535,
     refusal: refusal(ofPortRange:), accepts: { portRange($0) != nil }
-  ).withAlternative(pattern: "^[1-9][0-9]{0,4}-[1-9][0-9]{0,4}$")
+  ).withAlternative(pattern: "^[1-9][0-9]{0,4}-[1-9][0-9]{0,4}$").parsed(by: portRange)
 
-  static let portScope: ScalarType = ScalarType(
+  static let portScope: ParsedGrammar<Port.Scope> = ScalarType(
     "local, peers, clients, an address or a prefix", choices: Port.Scope.named.map(\.description),
     isUnique: true, normalize: { Port.Scope($0)?.description ?? $0 }, refusal: refusal(ofPortScope:),
     accepts: { Port.Scope($0) != nil && refusal(ofPortScope: $0) == nil }
-  ).withAlternative(pattern: "^([0-9]+(\\.[0-9]+){3}|[0-9A-Fa-f]*:[0-9A-Fa-f:.]+)(/[0-9]{1,3})?$")
+  ).withAlternative(pattern: "^([0-9]+(\\.[0-9]+){3}|[0-9A-Fa-f]*:[0-9A-Fa-f:.]+)(/[0-9]{1,3})?$").parsed(
+    by: Port.Scope.init)
 
   /// Reads `80` or `30000-32767`.
   static func portRange(_ text: String) -> PortRange? {

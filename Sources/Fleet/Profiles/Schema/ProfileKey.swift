@@ -27,7 +27,7 @@ public struct ProfileKey: Sendable {
   /// Explains the operators of a list whose inherited items must not be dropped by accident.
   public var merging: String? {
     guard field.needsExplicitReplacement else { return nil }
-    let key = field.key
+    let key = field.name
     return """
       `\(key)+` adds to the inherited list, `\(key)-` removes from it, and `\(key)=` replaces it. Plain `\(key)` \
       also replaces it, but `check` reports each item that is lost (\(DroppedItemCheck.rule.code)).
@@ -37,7 +37,7 @@ public struct ProfileKey: Sendable {
   public var isRequired: Bool { field.isRequired }
   /// What holds without it, with values in backticks; `nil` where nothing does.
   public var standard: String? {
-    switch field.standard {
+    switch field.documentedDefault {
     case .value(let value): "`\(value)`"
     case .described(let words): words
     case nil: nil
@@ -107,15 +107,15 @@ struct ProfileKeyWalk {
   ) {
     let indent = String(repeating: "  ", count: path.count)
     for field in object.fields
-    where !keys.contains(where: { $0.place == place && $0.path == path + [field.key] }) {
-      let own = "\(field.key): \(field.example)"
-      let first = leading.flatMap { $0.key == field.key ? nil : "\(indent)\($0.key): \($0.example)" }
+    where !keys.contains(where: { $0.place == place && $0.path == path + [field.name] }) {
+      let own = "\(field.name): \(field.example)"
+      let first = leading.flatMap { $0.name == field.name ? nil : "\(indent)\($0.name): \($0.example)" }
       let around = lines + (first.map { [$0] } ?? [])
       add(field, place, path, example: own, snippet: around + [indent + own])
       // Their keys are those of a node and of a service.
-      if ["defaults", "override"].contains(field.key) { continue }
+      if ["defaults", "override"].contains(field.name) { continue }
       descend(
-        field.type, place, path: path + [field.key], lines: around + [indent + field.key + ":"],
+        field.type, place, path: path + [field.name], lines: around + [indent + field.name + ":"],
         example: field.example)
     }
   }
@@ -140,9 +140,9 @@ struct ProfileKeyWalk {
   private mutating func visitReference(_ object: ObjectSchema) {
     let leading = object.fields[0]
     for field in object.fields {
-      let shown = object.fields.filter { $0.isRequired || $0.key == field.key }
-      let example = "{" + shown.map { "\($0.key): \($0.example)" }.joined(separator: ", ") + "}"
-      let path = field.key == leading.key ? [field.key] : [leading.key, field.key]
+      let shown = object.fields.filter { $0.isRequired || $0.name == field.name }
+      let example = "{" + shown.map { "\($0.name): \($0.example)" }.joined(separator: ", ") + "}"
+      let path = field.name == leading.name ? [field.name] : [leading.name, field.name]
       add(
         field, .reference, Array(path.dropLast()), example: example,
         snippet: ["environment:", "  VALUE: " + example])
@@ -155,10 +155,10 @@ struct ProfileKeyWalk {
     let above = keys.last { $0.place == place && path.starts(with: $0.path) }
     keys.append(
       ProfileKey(
-        place: place, path: path + [field.key], files: place.files(of: path.first ?? field.key),
+        place: place, path: path + [field.name], files: place.files(of: path.first ?? field.name),
         example: example,
         snippet: snippet.joined(separator: "\n"),
-        keys: field.type.objects.flatMap { $0.fields.map(\.key) }.uniqued, field: field,
+        keys: field.type.objects.flatMap { $0.fields.map(\.name) }.uniqued, field: field,
         reach: field.effect ?? above?.reach))
   }
 }

@@ -92,9 +92,10 @@ enum ReferenceSchema {
   ]
 
   private static func reference(
-    _ key: String, _ type: ScalarType, _ summary: String, example: String
+    _ key: String, _ type: some ValueGrammar, _ summary: String, example: String
   ) -> ObjectSchema {
-    ObjectSchema("a reference", [Field(key, .scalar(type), required: true, summary, example: example)])
+    ObjectSchema(
+      "a reference", [Field(key, .scalar(type.parsedGrammar), required: true, summary, example: example)])
   }
 
   private static func privatePath(_ key: String, _ summary: String, example: String) -> ObjectSchema {
@@ -114,7 +115,7 @@ enum ReferenceSchema {
   }
 
   /// The first key of each variant.
-  static let leadingKeys = variants.map { $0.fields[0].key }
+  static let leadingKeys = variants.map { $0.fields[0].name }
 
   /// Names a person may use between braces in `as`.
   static let placeholders = ["name", "host", "fqdn", "address", "port"]

@@ -49,8 +49,8 @@ struct SchemaValidation {
     }
     for entry in entries {
       let (name, listOperator) = ListOperator.split(entry.key)
-      guard let field = schema.field(name) else {
-        unknownKey(entry, name: name, known: schema.fields.map(\.key), title: schema.title)
+      guard let field = schema.field(named: name) else {
+        unknownKey(entry, name: name, known: schema.fields.map(\.name), title: schema.title)
         continue
       }
       examples.append((name, field.example))
@@ -61,7 +61,7 @@ struct SchemaValidation {
           _ where isComposed && listOperator == .replace && field.acceptsReplaceOperator:
           validate(entry.value, as: field.type, key: name)
         case _ where listOperator == .replace: misplacedOperator(entry, name: name)
-        case .list(let element, _, _) where isComposed && field.isAdded:
+        case .list(let element, _, _) where isComposed && field.acceptsListOperators:
           validate(entry.value, as: .list(element, minimum: 1), key: entry.key)
         case .content where isComposed && listOperator == .add: validateAddition(entry.value, key: entry.key)
         default: misplacedOperator(entry, name: name)
@@ -215,7 +215,7 @@ struct SchemaValidation {
       let (name, listOperator) = ListOperator.split(entry.key)
       guard let listOperator else { continue }
       var wholeListKeys = [name]
-      if listOperator != .replace, schema?.field(name)?.needsExplicitReplacement == true {
+      if listOperator != .replace, schema?.field(named: name)?.needsExplicitReplacement == true {
         wholeListKeys.append(name + "=")
       }
       guard let plain = entries.first(where: { wholeListKeys.contains($0.key) }) else { continue }
@@ -231,9 +231,9 @@ struct SchemaValidation {
     guard case .mapping(let entries) = node.content else {
       return wrongType(node, expected: "a mapping", key: key)
     }
-    let leading = schemas.compactMap { $0.fields.first?.key }
+    let leading = schemas.compactMap { $0.fields.first?.name }
     let present = entries.filter { leading.contains($0.key) && !(isComposed && $0.value.isUnset) }
-    guard let first = present.first, let schema = schemas.first(where: { $0.fields.first?.key == first.key })
+    guard let first = present.first, let schema = schemas.first(where: { $0.fields.first?.name == first.key })
     else {
       return validatePartialVariant(entries, schemas)
     }
@@ -255,8 +255,8 @@ struct SchemaValidation {
   private mutating func validatePartialVariant(_ entries: [YAMLEntry], _ schemas: [ObjectSchema]) {
     for entry in entries {
       let (name, listOperator) = ListOperator.split(entry.key)
-      guard let field = schemas.compactMap({ $0.field(name) }).first else {
-        let known = schemas.flatMap { $0.fields.map(\.key) }
+      guard let field = schemas.compactMap({ $0.field(named: name) }).first else {
+        let known = schemas.flatMap { $0.fields.map(\.name) }
         unknownKey(
           entry, name: name, known: known.uniqued,
           title: schemas.map(\.title).uniqued.joined(separator: " or "))
@@ -371,22 +371,5 @@ extension YAMLNode {
     case .sequence: "a list"
     case .mapping: "a mapping"
     }
-  }
-
-  var scalarText: String? {
-    if case .scalar(let text, _) = content { text } else { nil }
-  }
-
-  subscript(key: String) -> YAMLNode? {
-    guard case .mapping(let entries) = content else { return nil }
-    return entries.indices.first { entries[$0].key == key }.map { entries[$0].value }
-  }
-
-  var entries: [YAMLEntry] {
-    if case .mapping(let entries) = content { entries } else { [] }
-  }
-
-  var elements: [YAMLNode] {
-    if case .sequence(let elements) = content { elements } else { [] }
   }
 }

@@ -50,8 +50,8 @@ extension LintRequest {
   /// Whether the project's configuration of pre-commit gives one of the hooks its own `files`, which are then all meant.
   private static var hookSelectsFiles: Bool {
     let documents = YAMLNode.documents(inForeignFile: ".pre-commit-config.yaml", containing: "imagegen-lint")
-    let repositories = documents.flatMap { $0.members["repos"]?.items ?? [] }
-    return repositories.flatMap { $0.members["hooks"]?.items ?? [] }.map(\.members).contains { hook in
+    let repositories = documents.flatMap { $0.members["repos"]?.elements ?? [] }
+    return repositories.flatMap { $0.members["hooks"]?.elements ?? [] }.map(\.members).contains { hook in
       hook["id"]?.scalarText?.hasPrefix("imagegen-lint") == true && hook["files"] != nil
         && hook["pass_filenames"]?.scalarText.flatMap(ValueReading.boolean) != false
     }

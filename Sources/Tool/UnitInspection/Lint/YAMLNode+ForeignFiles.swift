@@ -15,12 +15,7 @@ extension YAMLNode {
     return ForeignYAML.documents(in: bytes, source: SourceID(index: 0)) ?? []
   }
 
-  var scalarText: String? { if case .scalar(let text, _) = content { text } else { nil } }
-
-  var items: [YAMLNode] { if case .sequence(let items) = content { items } else { [] } }
-
   var members: [String: YAMLNode] {
-    guard case .mapping(let entries) = content else { return [:] }
-    return Dictionary(entries.map { ($0.key, $0.value) }) { _, last in last }
+    Dictionary(entries.map { ($0.key, $0.value) }) { _, last in last }
   }
 }

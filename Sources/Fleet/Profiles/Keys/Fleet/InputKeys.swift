@@ -110,7 +110,7 @@ struct InputDecoder {
 
   private mutating func fromGitHub() -> FlakeInput? {
     if node["github"] == nil, case .mapping(let entries) = node.content,
-      entries.allSatisfy({ FleetSchema.input.field($0.key) != nil })
+      entries.allSatisfy({ FleetSchema.input.field(named: $0.key) != nil })
     {
       report.add(.missingOneOf(["url", "github"], of: "input \(name.value)", at: node.span))
     }

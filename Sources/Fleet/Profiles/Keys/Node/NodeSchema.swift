@@ -14,7 +14,7 @@ enum NodeSchema {
     ] + settings)
 
   /// What a node must be made of once everything is composed. Overrides are put over services instead.
-  static let composed = ObjectSchema("a node", settings.filter { $0.key != "override" })
+  static let composed = ObjectSchema("a node", settings.filter { $0.name != "override" })
 
   static let role = ObjectSchema(
     "a role",

@@ -25,7 +25,8 @@ struct NodeSettings {
       target?["distribution"], target?["nixos"], "a target is either NixOS or another distribution, not both",
       "set `nixos: null` if the node differs from its role")
     if let disk = tree["disk"], let layout = disk["layout"], disk["volumes"] == nil,
-      layout.scalarText != DiskRequest.Layout.custom.rawValue, let field = DiskSchema.disk.field("volumes")
+      layout.scalarText != DiskRequest.Layout.custom.rawValue,
+      let field = DiskSchema.disk.field(named: "volumes")
     {
       report.add(.missingKey(field, of: DiskSchema.disk, at: disk.span))
     }

@@ -87,7 +87,7 @@ extension NodeSettings {
     var report: Report = powerSecret.map(secretReport) ?? Report()
     guard let address = node["address"] else { return report }
     for field in ["protocol", "user", "secret"].compactMap(NodeSchema.power.field)
-    where node[field.key] == nil {
+    where node[field.name] == nil {
       report.add(.missingKey(field, of: NodeSchema.power, at: address.span))
     }
     guard let interface = power?.interface else { return report }

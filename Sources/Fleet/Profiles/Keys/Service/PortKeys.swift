@@ -1,95 +1,40 @@
 internal import Diagnostics
 internal import FleetModel
-internal import YAMLSources
 
-/// `ports`.
-extension ServiceSchema {
-  static let ports = Port.TransportProtocol.allCases.map { transport in
-    ObjectSchema(
-      "a \(transport.rawValue.uppercased()) port",
-      [
-        Field(
-          transport.rawValue, .value(Grammar.portOrRange), required: true,
-          "Port number, or a range as `FIRST-LAST`.", example: "2379"),
-        Field(
-          "network", .scalar(Grammar.name), "Network to bind to.", default: .described("all"), example: "lan"),
-        Field(
-          "from", .list(.scalar(Grammar.portScope), minimum: 1),
-          "Who may connect: `peers` are the hosts of the node's networks, `clients` is anyone, and an address or a prefix admits these sources. The node's `firewall` enforces it. With `[local]`, `{listen: …}` and `socket` also bind the port to the loopback interface.",
-          default: .described(
-            "the node alone if it has a firewall, as the service listens on all interfaces"),
-          example: "[peers, clients]"),
-        Field(
-          "socket", .scalar(Grammar.boolean),
-          "Whether systemd listens, and passes the socket to the program. Connections then wait while the service restarts.",
-          default: .value("false"), example: "true"),
-      ])
-  }
-}
+/// The keys of a port in a service's `ports`. `ServiceResolution.resolvePorts` turns them into a `Port`.
+enum PortKeys {
+  static let variants: [ObjectSchema] = [
+    ObjectSchema("a TCP port", keys: [tcp, network, from, socket]),
+    ObjectSchema("a UDP port", keys: [udp, network, from, socket]),
+  ]
 
-extension ServiceResolution {
-  /// The ports, which later references name.
-  mutating func ports() -> [Port] {
-    var ports = template.tree.named("ports").compactMap { name, node -> Port? in
-      for transport in Port.TransportProtocol.allCases {
-        guard let numberNode = node[transport.rawValue], let text = evaluation.text(numberNode) else {
-          continue
-        }
-        guard let range = Grammar.portRange(text.value) else {
-          if numberNode.scalarText == nil {
-            evaluation.add(
-              Diagnostic(
-                ProfileRules.invalidValue, "\"\(text.value)\" is not a port", at: numberNode.span,
-                related: text.span.map { [Label("the value comes from here", at: $0)] } ?? [],
-                help: "use a number from 1 to 65535, or a range such as 30000-32767"))
-          }
-          return nil
-        }
-        let network = node.sourced("network", Name.init)
-        if let network, evaluation.context.fleet.networks[network.value] == nil {
-          evaluation.add(
-            Diagnostic(
-              MeaningRules.unknownNetwork, "no network named \(network.value)", at: network.span,
-              help: "declare it under networks in fleet.yaml"))
-        }
-        let scopes = node.list("from", Port.Scope.init)
-        var port = Port(
-          name: name, transport: transport, number: Sourced(range.first, text.origin), network: network,
-          scopes: scopes.isEmpty ? [Sourced(.local, .standard("port.from"))] : scopes)
-        if range.last != range.first { port.lastNumber = range.last }
-        return port
-      }
-      return nil
-    }
-    if isTwin {
-      for (index, number) in Twin.ports(for: ports.map(\.number.value)).enumerated() {
-        ports[index].number.value = number
-      }
-    }
-    evaluation.service.ports = ports
-    return ports
-  }
-}
+  static let tcp: Key<PortRange> = declareNumber(for: .tcp)
 
-extension Evaluation {
-  /// Returns whether a port has one number, and reports an error if it is a range.
-  ///
-  /// - Parameter use: What needs the number, such as `a socket`.
-  mutating func requireSingleNumber(of port: Port, for use: String, at span: Span?) -> Bool {
-    guard port.isRange else { return true }
-    add(port.rangeError(for: use, at: span))
-    return false
-  }
-}
+  static let udp: Key<PortRange> = declareNumber(for: .udp)
 
-extension Port {
-  /// Returns the error for a range that is used where one number is needed.
-  func rangeError(
-    for use: String, at span: Span?,
-    help: String = "declare that port on its own, outside the range, and use it here"
-  ) -> Diagnostic {
-    Diagnostic(
-      PortRules.rangeAsPort, "\(use) needs one port, but \(name.value) is the range \(range)", at: span,
-      related: number.span.map { [Label("the range is declared here", at: $0)] } ?? [], help: help)
+  static let network: Key<Name> = .init(
+    "network", type: Grammar.name, summary: "Network to bind to.", defaultDescription: "all", example: "lan")
+
+  static let from: ListKey<Port.Scope> = .init(
+    "from", of: Grammar.portScope, minimum: 1,
+    summary: """
+      Who may connect: `peers` are the hosts of the node's networks, `clients` is anyone, and an address or a prefix admits \
+      these sources. The node's `firewall` enforces it. With `[local]`, `{listen: …}` and `socket` also bind the port to the \
+      loopback interface.
+      """,
+    default: .described("the node alone if it has a firewall, as the service listens on all interfaces"),
+    example: "[peers, clients]")
+
+  static let socket: DefaultedKey<Bool> = .init(
+    "socket", type: Grammar.boolean,
+    summary:
+      "Whether systemd listens, and passes the socket to the program. Connections then wait while the service restarts.",
+    default: "false", example: "true")
+
+  /// Returns the declaration of the key that gives the number of a port with this protocol.
+  private static func declareNumber(for transport: Port.TransportProtocol) -> Key<PortRange> {
+    Key(
+      transport.rawValue, type: Grammar.portOrRange, acceptsReference: true, isRequired: true,
+      summary: "Port number, or a range as `FIRST-LAST`.", example: "2379")
   }
 }

@@ -53,9 +53,7 @@ enum ServiceSchema {
       "command", .list(word, minimum: 1), required: true, unless: ServiceShape.alternatives,
       "Command line, one argument per item, or a container's `CMD`; unless the service has `existing-unit` or only files.",
       example: "[{program: server}, --config, {file: config}]"),
-    Field(
-      "start", .object(start), "How the service starts and restarts.",
-      example: "{type: notify, timeout: 2min}"),
+    ServiceKeys.start,
     Field(
       "requires", .list(.scalar(Grammar.dependency), minimum: 0),
       "Services it cannot start without. `NAME.healthy` also waits for that service's readiness check at every start. "
@@ -67,9 +65,7 @@ enum ServiceSchema {
     Field(
       "after", .list(.scalar(Grammar.dependency), minimum: 0),
       "Services it starts after, if they start at all.", example: "[cache]"),
-    Field(
-      "ports", .map(key: Grammar.name, value: .variants(ports)), "Ports it listens on, by name.",
-      example: "{api: {tcp: 2379, from: [clients]}}"),
+    ServiceKeys.ports,
     Field(
       "state", .map(key: Grammar.name, value: .either(.scalar(ContainerHabits.stateSize), .object(state))),
       "Directories in /var/lib, with their expected size. One that imagegen did not create keeps its owner and mode.",

@@ -65,7 +65,7 @@ struct ServiceDecoder {
     var service = Service(
       name: name, unitName: tree.text("unit-name") ?? Sourced(text, name.origin),
       description: tree.text("description") ?? Sourced(text, .standard("service.description")),
-      start: start(),
+      start: decodeStartPolicy(),
       identity: tree.sourced("user", AccountName.init).map(Identity.account)
         ?? .dynamic(.standard("service.user")),
       sandbox: sandbox())

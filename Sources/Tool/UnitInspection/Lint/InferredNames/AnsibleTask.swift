@@ -18,7 +18,7 @@ struct AnsibleTask {
 
   /// Returns the tasks in a list of plays or tasks.
   static func all(in list: YAMLNode) -> [AnsibleTask] {
-    list.items.map(\.members).flatMap { task in
+    list.elements.map(\.members).flatMap { task in
       tasks(describedBy: task) + taskLists.compactMap { task[$0] }.flatMap(all(in:))
     }
   }
@@ -83,7 +83,7 @@ struct AnsibleTask {
       guard let source = arguments["src"], let destination = arguments["dest"],
         ValueReading.boolean(arguments["remote_src"]?.lowercased() ?? "no") == false
       else { return [] }
-      let items = ["loop", "with_items", "with_list"].compactMap { task[$0] }.flatMap(\.items)
+      let items = ["loop", "with_items", "with_list"].compactMap { task[$0] }.flatMap(\.elements)
       let itemName = task["loop_control"]?.members["loop_var"]?.scalarText ?? "item"
       return (items.isEmpty ? [[:]] : items.map { variables(of: $0, named: itemName) }).map { variables in
         AnsibleTask(
