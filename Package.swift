@@ -178,11 +178,12 @@ let package = Package(
       name: "CLibYAML", path: "Sources/Fleet/CLibYAML",
       providers: [.apt(["libyaml-dev"])]),
     module("Fleet/FleetModel", ["Diagnostics", "Digests", "Encodings"]),
+    module("Fleet/ProgramSources", ["Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host"]),
     module(
       "Fleet/Profiles",
       [
-        "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "NixReading", "SystemdUnits",
-        "YAMLSources",
+        "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "NixReading",
+        "ProgramSources", "SystemdUnits", "YAMLSources",
       ],
       resources: true),
     module("Fleet/FleetRules", ["Diagnostics", "FleetModel"]),
@@ -264,10 +265,9 @@ let package = Package(
       "Output/Pipeline",
       [
         "Artifacts", "BootSimulation", "BringUp", "BundleEmission", "CompanionLint", "DebianInstallation",
-        "Diagnostics", "Digests", "DiskPlanning",
-        "Encodings", "FleetModel", "FleetRules", "Hardening", "Host", "NetbootEmission", "NixEmission",
-        "NodeFiles", "NodeUnits", "Pictures", "Profiles", "Reports", "SandboxAdvice", "SystemdUnits",
-        "UnitGraphs", "UnitLint",
+        "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel", "FleetRules", "Hardening",
+        "Host", "NetbootEmission", "NixEmission", "NodeFiles", "NodeUnits", "Pictures", "Profiles",
+        "ProgramSources", "Reports", "SandboxAdvice", "SystemdUnits", "UnitGraphs", "UnitLint",
       ]),
     module(
       "Output/OutputStaging",
@@ -277,8 +277,8 @@ let package = Package(
       [
         "Artifacts", "BootImages", "BundleEmission", "Bundles", "DiagnosticRendering", "Diagnostics",
         "Digests", "Encodings", "FleetModel", "Host", "NetbootEmission", "NixEmission", "NixOSAnywhere",
-        "NodeFiles", "NodeUnits",
-        "OutputStaging", "Pipeline", "Profiles", "SecretGeneration", "SecretKeeping", "SecretStore",
+        "NodeFiles", "NodeUnits", "OutputStaging", "Pipeline", "Profiles", "ProgramSources",
+        "SecretGeneration", "SecretKeeping", "SecretStore",
       ], resources: true),
     module("Output/ScriptProbes", ["Encodings", "FleetModel"], resources: true),
 
@@ -336,8 +336,7 @@ let package = Package(
       "Provisioning/SystemAssembly",
       [
         "Building", "DebianInstallation", "Diagnostics", "Encodings", "FleetModel", "Host", "Pipeline",
-        "Profiles",
-        "SecretStore",
+        "Profiles", "ProgramSources", "SecretStore",
       ]),
     module(
       "Provisioning/PortableInstaller",
@@ -349,7 +348,8 @@ let package = Package(
       "Provisioning/DiskImages",
       [
         "Archives", "DebianInstallation", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning", "Encodings",
-        "FleetModel", "Host", "Pipeline", "PortableInstaller", "Profiles", "SecretStore", "SystemAssembly",
+        "FleetModel", "Host", "Pipeline", "PortableInstaller", "Profiles", "ProgramSources", "SecretStore",
+        "SystemAssembly",
       ], resources: true),
     module(
       "Provisioning/NetbootPublishing",
@@ -388,29 +388,28 @@ let package = Package(
       "Tool/Starters",
       [
         "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "NodeConnections", "Pipeline",
-        "Profiles", "SecretStore", "YAMLSources",
+        "Profiles", "ProgramSources", "SecretStore", "YAMLSources",
       ],
       resources: true),
     module(
       "Tool/NodeImport",
       [
         "Diagnostics", "Encodings", "FleetModel", "FleetRules", "Host", "NetbootEmission",
-        "NetbootPublishing",
-        "Pipeline", "Profiles", "SecretKeeping", "SecretStore",
+        "NetbootPublishing", "Pipeline", "Profiles", "ProgramSources", "SecretKeeping", "SecretStore",
       ]),
     module(
       "Tool/UnitInspection",
       [
         "AllRules", "BootSimulation", "CompanionLint", "DiagnosticRendering", "Diagnostics", "Encodings",
-        "FleetModel",
-        "Hardening", "Host", "NodeUnits", "Pictures", "Pipeline", "Profiles", "SystemdUnits", "UnitGraphs",
-        "UnitLint", "YAMLSources",
+        "FleetModel", "Hardening", "Host", "NodeUnits", "Pictures", "Pipeline", "Profiles", "ProgramSources",
+        "SystemdUnits", "UnitGraphs", "UnitLint", "YAMLSources",
       ]),
     module(
       "Tool/ChangeReview",
       [
         "Building", "DiagnosticRendering", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host",
-        "Pipeline", "Profiles", "SecretStore", "SystemdUnits", "UnitGraphs", "UnitInspection",
+        "Pipeline", "Profiles", "ProgramSources", "SecretStore", "SystemdUnits", "UnitGraphs",
+        "UnitInspection",
       ]),
     module("Tool/CommandLineKit", ["CGetopt", "Diagnostics"]),
     .target(name: "CGetopt", path: "Sources/Tool/CGetopt"),
@@ -418,16 +417,15 @@ let package = Package(
       "Tool/AllRules",
       [
         "BringUp", "BundleEmission", "Bundles", "CompanionLint", "DebianInstallation", "DiagnosticRendering",
-        "Diagnostics", "DiskPlanning", "FleetModel",
-        "FleetRules", "Hardening", "NetbootCheck", "NetbootEmission", "NixEmission", "NodeFiles", "NodeUnits",
-        "Pipeline", "Profiles", "RolloutPlanning", "SecretGeneration", "SecretStore", "UnitLint",
-        "YAMLSources",
+        "Diagnostics", "DiskPlanning", "FleetModel", "FleetRules", "Hardening", "NetbootCheck",
+        "NetbootEmission", "NixEmission", "NodeFiles", "NodeUnits", "Pipeline", "Profiles", "ProgramSources",
+        "RolloutPlanning", "SecretGeneration", "SecretStore", "UnitLint", "YAMLSources",
       ]),
     module(
       "Tool/LanguageServer",
       [
         "AllRules", "Building", "DiagnosticRendering", "Diagnostics", "Encodings", "Host", "Pipeline",
-        "Profiles", "SecretStore", "SystemdUnits", "UnitInspection", "UnitLint",
+        "Profiles", "ProgramSources", "SecretStore", "SystemdUnits", "UnitInspection", "UnitLint",
       ]),
     module(
       "Tool/ImagegenCommands",
@@ -436,8 +434,8 @@ let package = Package(
         "Deployment", "DiagnosticRendering", "Diagnostics", "DiskGuard", "DiskImages", "DiskRepair",
         "Encodings", "FleetAccess", "FleetModel", "FleetStatus", "Host", "Labs", "LanguageServer",
         "NetbootEmission", "NetbootPublishing", "NixOSAnywhere", "NodeConnections", "NodeImport", "Pipeline",
-        "Power", "Profiles", "RackInstallation", "RemoteCommands", "SecretGeneration", "SecretKeeping",
-        "SecretStore", "Starters", "UnitInspection",
+        "Power", "Profiles", "ProgramSources", "RackInstallation", "RemoteCommands", "SecretGeneration",
+        "SecretKeeping", "SecretStore", "Starters", "UnitInspection",
       ]),
     .executableTarget(
       name: "imagegen", dependencies: ["ImagegenCommands"], path: "Sources/Tool/imagegen",
@@ -466,6 +464,7 @@ let package = Package(
         "Diagnostics", "Encodings", "FleetModel", "Host", "Repository", "Requirements", "SeededRandom",
         "YAMLSources",
       ]),
+    tests(of: "Fleet/ProgramSources", ["FleetModel"]),
     tests(of: "Fleet/BringUp", ["Diagnostics", "FleetModel", "SeededRandom"]),
     tests(of: "Fleet/SecretStore", ["FleetModel", "Host", "Requirements"]),
     tests(
@@ -589,7 +588,8 @@ let package = Package(
       dependencies: [
         "BundleEmission", "DebianInstallation", "DiagnosticRendering", "Diagnostics", "DiskPlanning",
         "FleetModel", "FleetRules", "Hardening", "Host", "NetbootEmission", "NixEmission", "NodeFiles",
-        "NodeUnits", "Pipeline", "Profiles", "Repository", "Requirements", "Starters", "YAMLSources",
+        "NodeUnits", "Pipeline", "Profiles", "ProgramSources", "Repository", "Requirements", "Starters",
+        "YAMLSources",
       ],
       exclude: ["Base", "Cases", "Refused"], swiftSettings: strict),
     .testTarget(

@@ -11,6 +11,7 @@ import NodeFiles
 import NodeUnits
 import Pipeline
 import Profiles
+import ProgramSources
 import Testing
 import YAMLSources
 

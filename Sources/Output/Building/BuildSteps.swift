@@ -3,6 +3,7 @@ internal import FleetModel
 internal import Host
 public import Pipeline
 internal import Profiles
+internal import ProgramSources
 internal import SecretStore
 
 /// Runs the build steps that some nodes need, each once for all nodes of a kind.

@@ -8,6 +8,7 @@ internal import NixEmission
 internal import OutputStaging
 internal import Pipeline
 internal import Profiles
+internal import ProgramSources
 internal import SecretGeneration
 
 /// What every node's task needs.

@@ -3,6 +3,7 @@ public import Diagnostics
 public import FleetModel
 internal import FleetRules
 public import Profiles
+internal import ProgramSources
 
 /// Load, decode, resolve and check a fleet: everything but its nodes in full.
 public enum FleetLoading {

@@ -2,6 +2,7 @@ public import Diagnostics
 public import FleetModel
 internal import Host
 public import Profiles
+public import ProgramSources
 
 /// The fleets and nodes a command works on.
 public struct FleetSelection {

@@ -3,7 +3,8 @@ public import Diagnostics
 public import FleetModel
 internal import Host
 internal import Pipeline
-public import Profiles
+internal import Profiles
+public import ProgramSources
 public import SecretStore
 
 /// What `imagegen image` was asked for, whatever the format.

@@ -5,6 +5,7 @@ public import FleetModel
 internal import Host
 internal import Pipeline
 internal import Profiles
+internal import ProgramSources
 public import SecretStore
 
 /// The signed bundles that new systems install at their first boot. Only nodes that need no secrets have one: others

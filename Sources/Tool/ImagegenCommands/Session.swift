@@ -8,6 +8,7 @@ internal import Host
 internal import Labs
 internal import Pipeline
 internal import Profiles
+internal import ProgramSources
 internal import SecretStore
 internal import UnitInspection
 

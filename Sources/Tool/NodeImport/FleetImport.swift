@@ -3,7 +3,8 @@ internal import Encodings
 internal import FleetModel
 internal import Host
 internal import Pipeline
-public import Profiles
+internal import Profiles
+public import ProgramSources
 internal import SecretKeeping
 public import SecretStore
 

@@ -1,6 +1,6 @@
 public import Diagnostics
 internal import Host
-public import Profiles
+public import ProgramSources
 
 /// Where a command line says that units are.
 public struct UnitPlaces: Sendable {

@@ -1,6 +1,7 @@
 internal import Diagnostics
 internal import FleetModel
 internal import Host
+internal import ProgramSources
 
 /// A file in the profile language, known by its place.
 public enum ProfileFile: Hashable, Sendable {

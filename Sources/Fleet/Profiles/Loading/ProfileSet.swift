@@ -1,6 +1,7 @@
 public import Diagnostics
 public import Digests
 public import FleetModel
+public import ProgramSources
 internal import YAMLSources
 
 /// The files of a fleet, read and held against the schema. Nodes are only listed: each is read when
@@ -160,6 +161,5 @@ public struct ProfileSet: Sendable {
 /// How much the tool takes.
 enum ProfileLimits {
   static let fileBytes = 1 << 20
-  static let payloadBytes = 1 << 30
   static let filesInFolder = 50_000
 }

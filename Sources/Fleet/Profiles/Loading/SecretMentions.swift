@@ -1,6 +1,7 @@
 internal import Diagnostics
 public import FleetModel
 public import Host
+internal import ProgramSources
 internal import YAMLSources
 
 /// The places in a fleet's files that name one of its secrets, and the same files with another name or without it.

@@ -1,6 +1,7 @@
 public import Diagnostics
 public import Digests
 public import FleetModel
+public import ProgramSources
 internal import YAMLSources
 
 /// What resolving a node needs of the fleet: shared by all nodes, changed by none.
@@ -42,7 +43,7 @@ public struct FleetContext: Sendable {
   public private(set) var abridgesFiles: Bool = false
   /// Whether a node may lack its MAC address and its system disk.
   public private(set) var awaitsHardware: Bool = false
-  let sources: SourceReader
+  public let sources: SourceReader
   private let outputs: BuiltOutputs
   /// For each node that overrides no service, the first one with the same build steps.
   public let stepTwins: [Name: Name]

@@ -2,6 +2,7 @@ public import Diagnostics
 internal import Digests
 internal import FleetModel
 internal import Host
+internal import ProgramSources
 internal import YAMLSources
 
 /// Makes the fleet out of its files: the first of the two passes over nodes.
@@ -34,7 +35,7 @@ public struct FleetResolution {
   private init(profiles: ProfileSet) {
     self.profiles = profiles
     effects = EffectCheck(profiles)
-    sources = SourceReader(profiles)
+    sources = SourceReader(for: profiles.location)
   }
 
   private mutating func resolve() -> FleetContext? {
@@ -95,7 +96,9 @@ public struct FleetResolution {
     }
     report.merge(droppedItems.report(compatibility: fleet.compatibility))
     if !fleet.hasOwnFlake, profiles.fleet["release"]?["from"] != nil {
-      fleet.release = GitRelease(profiles: profiles, sources: sources).completing(fleet.release)
+      let git = GitRelease(
+        sources: sources, profilePaths: profiles.filePaths, isValidVersion: Grammar.fileName.accepts)
+      fleet.release = git.completing(fleet.release)
     }
     return FleetContext(
       fleet: fleet, profiles: profiles, sources: sources, templates: templates, ports: ports, places: places,

@@ -2,6 +2,7 @@ internal import Diagnostics
 internal import Digests
 internal import FleetModel
 internal import Host
+internal import ProgramSources
 internal import YAMLSources
 
 /// Looks at the payloads of a service: are they there, and are they what the profile says?
@@ -73,11 +74,11 @@ enum PayloadInspection {
     let shown = folder.shown(path.value)
     do throws(HostError) {
       let reader = try HostFolder(folder.path).openBelow(path.value)
-      guard reader.status.size <= ProfileLimits.payloadBytes else {
+      guard reader.status.size <= PayloadContent.sizeLimit else {
         return refuse(
           MeaningRules.payloadMissing, "payload \(path.value) is larger than 1 GiB", path, help: nil)
       }
-      let (found, start) = try digest(of: reader)
+      let (found, start) = try PayloadContent.digest(of: reader)
       // Before the digest: that of a wrong file is no help.
       if let flaw = PayloadContent.flaw(in: start, isExecuted: isExecuted) {
         return refuse(
@@ -109,24 +110,5 @@ enum PayloadInspection {
     _ rule: Rule, _ message: String, _ place: Sourced<Value>, help: String?
   ) -> Checked<Program.Payload> {
     Checked(nil, Report(Diagnostic(rule, message, at: place.span, help: help)))
-  }
-
-  /// The digest of a file, and how it starts.
-  static func digest(
-    of reader: borrowing HostReader, keeping length: Int = PayloadContent.scriptLength
-  ) throws(HostError) -> (digest: SHA256Digest, start: [UInt8]) {
-    var hash = SHA256()
-    var start: [UInt8] = []
-    while true {
-      // Most files of a directory take one small read.
-      let count: Int = min(max(reader.status.size + 1, length), 1 << 18)
-      let chunk = try reader.read(count)
-      if start.isEmpty { start = chunk.count <= length ? chunk : Array(chunk.prefix(length)) }
-      hash.update(chunk)
-      if chunk.count < count { break }
-    }
-    let digest = hash.finish()
-    VerifiedFiles.record(digest, for: reader.status)
-    return (digest, start)
   }
 }

@@ -1,4 +1,5 @@
 import Diagnostics
+internal import FleetModel
 
 /// `.imagegen.yaml`: settings of a project that are not a fleet's.
 enum ProjectSchema {

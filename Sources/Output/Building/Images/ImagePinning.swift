@@ -4,6 +4,7 @@ internal import FleetModel
 internal import Host
 internal import Pipeline
 public import Profiles
+internal import ProgramSources
 
 /// Keeps images.lock: looks up what the tags of a fleet's images name now.
 public struct ImagePinning {
@@ -71,7 +72,7 @@ public struct ImagePinning {
   public func run(moving names: [String]?, tell: @escaping @Sendable (String) -> Void) throws(CommandFailure)
     -> InputPinning.Outcome
   {
-    var lock: ImageLock = try ImageLock(of: profiles)
+    var lock = try ImageLock(inFleetDirectory: profiles.folder)
     let former: [String: SHA256Digest] = lock.digests
     if isComplete {
       lock.digests = former.filter { name, _ in uses.contains { $0.reference.description == name } }

@@ -3,7 +3,7 @@ internal import Digests
 internal import Encodings
 internal import FleetModel
 internal import Host
-internal import Profiles
+internal import ProgramSources
 
 /// Gets the image of a container, and leaves it as an OCI directory that has nothing but that image, with each layer compressed.
 struct ImageStep {

@@ -2,7 +2,7 @@ internal import Diagnostics
 internal import Digests
 internal import Encodings
 internal import Host
-internal import Profiles
+internal import ProgramSources
 internal import SecretStore
 
 /// Finds the secrets of a project's stores in files: as copies, inside other content, and in Base64.

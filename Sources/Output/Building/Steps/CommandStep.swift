@@ -2,7 +2,7 @@ internal import Diagnostics
 internal import Encodings
 internal import FleetModel
 internal import Host
-internal import Profiles
+internal import ProgramSources
 
 /// Runs the command of a build step, and leaves a copy of its output as the step's candidate.
 struct CommandStep {

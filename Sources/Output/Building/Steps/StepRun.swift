@@ -4,6 +4,7 @@ internal import Encodings
 internal import FleetModel
 internal import Host
 internal import Profiles
+internal import ProgramSources
 internal import SecretStore
 
 /// Brings the kept output of one step up to date. It reuses nothing that was made while the inputs changed.
@@ -96,7 +97,7 @@ struct StepRun {
 
   private func state(of scope: BuildStep.Scope, _ report: inout Report) -> CheckoutState? {
     do throws(Diagnostic) {
-      return try CheckoutState(for: placed.step, scope, in: context, outputs: outputs)
+      return try CheckoutState(for: placed.step, scope, in: context.sources, outputs: outputs)
     } catch {
       report.add(error)
       return nil

@@ -1,6 +1,6 @@
 internal import Diagnostics
 internal import Host
-internal import Profiles
+internal import ProgramSources
 
 /// Where a repository may have fleets, and where their secrets and results are.
 struct FleetPlaces {

@@ -6,6 +6,7 @@ internal import Encodings
 internal import FleetModel
 internal import Pipeline
 internal import Profiles
+internal import ProgramSources
 
 /// `imagegen diff`: what a build would change, and what that means for the node.
 enum DiffCommand {

@@ -3,6 +3,7 @@ internal import Diagnostics
 internal import FleetModel
 internal import Pipeline
 internal import Profiles
+internal import ProgramSources
 
 /// The nodes that a command line names: by operands, with `--fleet` or `--all`, or by having only one fleet.
 ///

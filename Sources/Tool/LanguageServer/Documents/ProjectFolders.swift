@@ -1,5 +1,5 @@
 internal import Host
-internal import Profiles
+internal import ProgramSources
 
 /// The directories that `imagegen check` uses for a fleet when no option names others.
 struct ProjectFolders {

@@ -4,7 +4,8 @@ internal import FleetModel
 internal import Host
 internal import NodeConnections
 internal import Pipeline
-public import Profiles
+internal import Profiles
+public import ProgramSources
 public import SecretStore
 
 /// `init --app`: from a program and its hosts to a fleet that runs as it is.

@@ -1,6 +1,7 @@
 internal import Diagnostics
 internal import FleetModel
 internal import Host
+internal import ProgramSources
 internal import YAMLSources
 
 /// `build` of a program or a directory.

@@ -7,6 +7,7 @@ internal import FleetModel
 internal import Host
 internal import Pipeline
 internal import Profiles
+internal import ProgramSources
 internal import SecretKeeping
 internal import SecretStore
 

@@ -1,5 +1,5 @@
 internal import Diagnostics
-internal import Profiles
+internal import ProgramSources
 
 /// The files of a project that its recipe does not use, but that must not go unmentioned.
 struct ProjectRemainder {

@@ -1,11 +1,11 @@
-internal import Diagnostics
+public import Diagnostics
 internal import Digests
-internal import FleetModel
+public import FleetModel
 internal import Host
 
 /// A file of a program, read once.
-struct ScannedFile {
-  let file: Program.PayloadFile
+public struct ScannedFile: Sendable {
+  public let file: Program.PayloadFile
   /// Where it is read.
   let path: String
   /// See `FileTree.Member`.
@@ -20,7 +20,7 @@ struct ScannedFile {
   let architecture: Architecture?
 
   /// Reads its first bytes, which would take much room for all files.
-  func start(_ rule: Rule) throws(ShippingFlaw) -> [UInt8] {
+  public func start(_ rule: Rule) throws(ShippingFlaw) -> [UInt8] {
     do throws(HostError) { return try HostReader(path).read(PayloadContent.scriptLength) } catch {
       throw Self.flaw(rule, error, in: file.source)
     }
@@ -45,8 +45,8 @@ struct ScannedFile {
       do throws(HostError) {
         let reader = try HostReader(member.path)
         size += reader.status.size
-        if size > ProfileLimits.payloadBytes { break }
-        let (digest, start) = try PayloadInspection.digest(of: reader, keeping: SecretContent.length)
+        if size > PayloadContent.sizeLimit { break }
+        let (digest, start) = try PayloadContent.digest(of: reader, keeping: SecretContent.length)
         var file = Program.PayloadFile(
           name: member.name, source: source(member), digest: digest, size: reader.status.size,
           isExecutable: member.isExecutable)
@@ -61,14 +61,16 @@ struct ScannedFile {
         throw flaw(rule, error, in: source(member))
       }
     }
-    guard size <= ProfileLimits.payloadBytes else {
+    guard size <= PayloadContent.sizeLimit else {
       throw ShippingFlaw(rule, "is larger than 1 GiB", help: "leave out what the program does not need")
     }
     return files
   }
 
   /// The file as the executable of a program.
-  func payload(startingWith start: [UInt8], origin: Origin, digest digestOrigin: Origin) -> Program.Payload {
+  public func payload(startingWith start: [UInt8], origin: Origin, digest digestOrigin: Origin)
+    -> Program.Payload
+  {
     var payload = Program.Payload(
       path: Sourced(file.source, origin), digest: Sourced(file.digest, digestOrigin), size: file.size)
     PayloadContent.describe(&payload, startingWith: start)

@@ -43,10 +43,10 @@ public final class BuiltOutputs: Sendable {
   /// The fleet's `imagegen`.
   private let compatibility: Compatibility
 
-  init(_ sources: SourceReader, compatibility: Compatibility) {
+  public init(_ sources: SourceReader, compatibility: Compatibility) {
     (self.sources, self.compatibility) = (sources, compatibility)
-    let profiles: ProfileSet = sources.profiles
-    root = WorkingFolder().absolute((profiles.places?.out ?? "out") + "/.built/" + (profiles.name ?? ""))
+    let fleet = sources.fleet
+    root = WorkingFolder().absolute((fleet.places?.out ?? "out") + "/.built/" + fleet.name)
   }
 
   /// All steps of a node.
@@ -71,7 +71,8 @@ public final class BuiltOutputs: Sendable {
 
   /// Read anew each time, as a build adds those that are missing.
   private func pins(for node: Node) throws(CommandFailure) -> [String: SHA256Digest] {
-    node.services.contains { $0.container != nil } ? try ImageLock(of: sources.profiles).digests : [:]
+    node.services.contains { $0.container != nil }
+      ? try ImageLock(inFleetDirectory: sources.fleet.directory).digests : [:]
   }
 
   /// Gives a node's programs and directories what their steps have left.
@@ -241,11 +242,11 @@ public final class BuiltOutputs: Sendable {
     let (rule, root): (Rule, String) = (ShippingRules.failedBuild, HostFile.real(placed.place))
     var found: Content
     if isDirectory {
-      let (files, directory) = try PayloadDirectory.scan(
-        root: root, excluded: placed.step.excluded, rule: rule
-      ) { root + "/" + $0 }
-      found = Content(files: files, directory: directory)
-      found.flaws = try CompiledFiles.flaws(among: files, for: placed.architecture)
+      let scanned = try ScannedDirectory(root: root, excluding: placed.step.excluded, rule: rule) {
+        root + "/" + $0
+      }
+      found = Content(files: scanned.files, directory: scanned.shipped)
+      found.flaws = try CompiledFiles.flaws(among: scanned.files, for: placed.architecture)
     } else {
       let member: FileTree.Member = FileTree.Member(
         name: FileTree.name(of: placed.step.output.value), path: root, isExecutable: true, link: nil)

@@ -1,6 +1,7 @@
 internal import Diagnostics
 internal import FleetModel
 internal import Host
+internal import ProgramSources
 internal import YAMLSources
 
 /// Gives the programs and files of a service what their `source` names.

@@ -1,21 +1,23 @@
 internal import Encodings
-internal import FleetModel
+public import FleetModel
 
 /// What the first bytes of a payload say of whether a kernel can run it (execve(2)).
-enum PayloadContent {
+public enum PayloadContent {
   /// How many bytes say what kind of file it is.
   static let length = 1024
   /// How many are read: a shell script's last command counts too.
-  static let scriptLength: Int = 1 << 16
+  public static let scriptLength: Int = 1 << 16
+  /// The most bytes that a payload may have, be it a file or a directory.
+  public static let sizeLimit: Int = 1 << 30
 
   /// Why a file cannot be what the profile takes it for, and what to do.
-  struct Flaw {
-    let message: String
-    let help: String
+  public struct Flaw {
+    public let message: String
+    public let help: String
   }
 
   /// - Parameter isExecuted: whether systemd starts the file itself. An interpreter may read anything.
-  static func flaw(in start: [UInt8], isExecuted: Bool) -> Flaw? {
+  public static func flaw(in start: [UInt8], isExecuted: Bool) -> Flaw? {
     if start.isEmpty {
       return Flaw(message: "is empty", help: "copy the program again, and set sha256 to its digest")
     }
@@ -39,7 +41,7 @@ enum PayloadContent {
   }
 
   /// Adds what the first bytes say.
-  static func describe(_ payload: inout Program.Payload, startingWith start: [UInt8]) {
+  public static func describe(_ payload: inout Program.Payload, startingWith start: [UInt8]) {
     payload.architecture = architecture(of: start)
     payload.interpreter = interpreter(of: start)
     if case .script(_, let name, _)? = payload.interpreter, ShellScript.shells.contains(name) {

@@ -8,7 +8,7 @@ public enum ShippingRules {
     foreignOutput, narrowInputs, keptFiles, unfitImage, lostVolume,
   ]
 
-  static let missing = Rule(
+  public static let missing: Rule = .init(
     "FL080", "source-missing",
     finds: "A source or an executable that git does not track, or whose files cannot be copied to a node.",
     why: "The release has only the files that git tracks, so the node would get an incomplete program.",
@@ -28,7 +28,7 @@ public enum ShippingRules {
     why: "Bundles are not encrypted, and every user on the node can read a program's files.",
     example: "program: {server: {source: ../.., executable: server.py}}  # git tracks tests/key.pem",
     instead: "program: {server: {source: ../.., executable: server.py, exclude: [tests]}}")
-  static let untracked = Rule(
+  public static let untracked: Rule = .init(
     "FL083", "untracked-file", .warning,
     finds:
       "A file in a source that git neither tracks nor ignores, or another difference between the commit and what is shipped.",
@@ -78,7 +78,7 @@ public enum ShippingRules {
       "files: {app: {source: ../.., build: {command: [npm, ci], output: node_modules}}}  # for a node with aarch64",
     instead: "files: {app: {source: ../.., build: {command: [npm, ci, --cpu=arm64], output: node_modules}}}",
     ignoreWhen: "The node does not run these files, or has the same system as this machine.")
-  static let narrowInputs: Rule = Rule(
+  public static let narrowInputs: Rule = Rule(
     "FL098", "step-with-narrow-inputs", .warning,
     finds: "A build step without `inputs` that is likely to read more of the repository than its source.",
     why: "The step does not run again when another file changes, so a new commit ships old code.",
@@ -111,7 +111,7 @@ public enum ShippingRules {
 }
 
 /// What is wrong with files, before it is known which profile names them.
-struct ShippingFlaw: Error {
+public struct ShippingFlaw: Error {
   let rule: Rule
   /// Follows the name of the source or the payload.
   let message: String
@@ -119,11 +119,11 @@ struct ShippingFlaw: Error {
   /// In place of the rule's.
   let severity: Severity?
 
-  init(_ rule: Rule, _ message: String, help: String?, severity: Severity? = nil) {
+  public init(_ rule: Rule, _ message: String, help: String?, severity: Severity? = nil) {
     (self.rule, self.message, self.help, self.severity) = (rule, message, help, severity)
   }
 
-  func finding(of subject: String, at span: Span?) -> Diagnostic {
+  public func finding(of subject: String, at span: Span?) -> Diagnostic {
     Diagnostic(rule, "\(subject) \(message)", at: span, help: help, severity: severity)
   }
 }

@@ -11,8 +11,8 @@ public struct ImageLock: Sendable {
   public var digests: [String: SHA256Digest] = [:]
 
   /// An empty one if the file is missing.
-  public init(of profiles: ProfileSet) throws(CommandFailure) {
-    path = profiles.folder + "/images.lock"
+  public init(inFleetDirectory directory: String) throws(CommandFailure) {
+    path = directory + "/images.lock"
     let bytes: [UInt8]
     do throws(HostError) {
       guard try HostFile.status(path) != nil else { return }

@@ -1,7 +1,7 @@
 import FleetModel
 import Testing
 
-@testable import Profiles
+@testable import ProgramSources
 
 /// Files that a kernel refuses to run, by how they start.
 @Suite struct PayloadContentTests {

@@ -1,16 +1,16 @@
-internal import Digests
+public import Digests
 internal import FleetModel
 internal import Host
 
 /// The files in the scope of a build step.
-struct StepInputs {
+public struct StepInputs: Sendable {
   /// The version of each tracked file outside the source. These are not shipped, so they may be of any kind and size.
   let others: [String: String]
   /// The untracked ones there.
-  let untracked: [String]
+  public let untracked: [String]
   /// Whether the files outside the source differ from those of the commit.
   let hasChanges: Bool
-  let digest: SHA256Digest
+  public let digest: SHA256Digest
 
   init(_ source: SourceFiles, isRepository: Bool, in checkout: SourceReader.Checkout) throws(ShippingFlaw) {
     let (tree, places) = checkout

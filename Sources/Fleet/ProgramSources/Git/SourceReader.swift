@@ -1,15 +1,15 @@
-internal import Diagnostics
-internal import Digests
-internal import FleetModel
+public import Diagnostics
+public import Digests
+public import FleetModel
 internal import Host
 internal import Synchronization
 
 /// Reads a fleet's sources, each once for all nodes, and keeps what was found in them.
 ///
 /// These findings stop a build and nothing else: logs, secrets and a rollback work in any state of the checkout.
-final class SourceReader: Sendable {
+public final class SourceReader: Sendable {
   /// The checkout, and what imagegen keeps in it.
-  typealias Checkout = (tree: WorkTree, places: ProjectPlaces.Resolved)
+  public typealias Checkout = (tree: WorkTree, places: ProjectPlaces.Resolved)
 
   private struct State {
     var places: ProjectPlaces.Resolved?
@@ -24,23 +24,23 @@ final class SourceReader: Sendable {
     var files: [SourceFiles] { sources.values.compactMap { try? $0.get() } }
   }
 
-  let profiles: ProfileSet
+  let fleet: FleetLocation
   private let state = Mutex(State())
 
-  init(_ profiles: ProfileSet) { self.profiles = profiles }
+  public init(for fleet: FleetLocation) { self.fleet = fleet }
 
-  var report: Report { state.withLock { $0.report } }
+  public var report: Report { state.withLock { $0.report } }
 
   /// Found once, so that every look at the checkout leaves out the same files.
-  var places: ProjectPlaces.Resolved {
+  public var places: ProjectPlaces.Resolved {
     state.withLock { state in
-      let places: ProjectPlaces.Resolved = state.places ?? ProjectPlaces.Resolved(of: profiles)
+      let places: ProjectPlaces.Resolved = state.places ?? ProjectPlaces.Resolved(of: fleet)
       state.places = places
       return places
     }
   }
 
-  var hasBuildSteps: Bool { state.withLock { $0.hasBuildSteps } }
+  public var hasBuildSteps: Bool { state.withLock { $0.hasBuildSteps } }
 
   /// Whether a source that was read, or another input of a build step, differs from the commit.
   var hasChanges: Bool {
@@ -50,31 +50,31 @@ final class SourceReader: Sendable {
   }
 
   /// The sources that are shipped, and the contexts of images.
-  var outgoing: [OutgoingFiles] { state.withLock { Array($0.outgoing.values) } }
+  public var outgoing: [OutgoingFiles] { state.withLock { Array($0.outgoing.values) } }
 
   /// Of all files that were read; `nil` without any.
-  var digest: SHA256Digest? {
+  public var digest: SHA256Digest? {
     let files = state.withLock { $0.files }.flatMap(\.files).map(\.file)
     let lines = Set(files.map { "\($0.digest) \($0.isExecutable) \($0.source)\0\($0.name)\n" }).sorted()
     return lines.isEmpty ? nil : SHA256.digest(of: Array(lines.joined().utf8))
   }
 
-  func add(_ finding: Diagnostic) {
+  public func add(_ finding: Diagnostic) {
     state.withLock { if $0.findings.insert(finding).inserted { $0.report.add(finding) } }
   }
 
   /// - Parameters:
   ///   - subject: What needs the checkout, for the finding if there is none.
-  func checkout(for subject: String, _ rule: Rule, at span: Span?) -> Checkout? {
+  public func checkout(for subject: String, _ rule: Rule, at span: Span?) -> Checkout? {
     let known = state.withLock { $0.checkout }
     let result =
       known
       ?? Result { () throws(Git.Failure) in
-        (try WorkTree(around: profiles.folder), places)
+        (try WorkTree(around: fleet.directory), places)
       }
     state.withLock { $0.checkout = result }
     if case .failure(let failure) = result {
-      let exists = IgnoreFile.isInRepository(HostFile.real(profiles.folder))
+      let exists = IgnoreFile.isInRepository(HostFile.real(fleet.directory))
       add(
         Diagnostic(
           rule,
@@ -88,18 +88,18 @@ final class SourceReader: Sendable {
     return try? result.get()
   }
 
-  func noteBuildStep() { state.withLock { $0.hasBuildSteps = true } }
+  public func noteBuildStep() { state.withLock { $0.hasBuildSteps = true } }
 
   /// Where a path of a profile leads: absolute, without links.
-  func path(of source: Sourced<String>) -> String {
-    let folder = source.span.flatMap { profiles.folder(of: $0.source) } ?? profiles.folders[0]
-    return HostFile.real(folder.path + "/" + source.value)
+  public func path(of source: Sourced<String>) -> String {
+    HostFile.real(fleet.directory(containing: source.span) + "/" + source.value)
   }
 
   /// The files of a source; `nil` if there is an error in them.
   ///
   /// - Parameter isShipped: If not, they are the inputs of a build step, and may have secrets for its tests.
-  func read(_ source: Sourced<String>, excluded: [String] = [], isShipped: Bool = true) -> SourceFiles? {
+  public func read(_ source: Sourced<String>, excluded: [String] = [], isShipped: Bool = true) -> SourceFiles?
+  {
     let subject = "source \(source.value)"
     guard let (tree, places) = checkout(for: subject, ShippingRules.missing, at: source.span) else {
       return nil
@@ -130,14 +130,15 @@ final class SourceReader: Sendable {
   ///
   /// - Parameter key: The same for the same files.
   @discardableResult
-  func admit(_ files: OutgoingFiles, as key: [String], compatibility: Compatibility) -> Bool {
+  public func admit(_ files: OutgoingFiles, as key: [String], compatibility: Compatibility) -> Bool {
     state.withLock { $0.outgoing[key] = $0.outgoing[key] ?? files }
     let flaws: [ShippingFlaw] = files.flaws(compatibility: compatibility)
     for flaw in flaws { add(flaw.finding(of: files.subject, at: files.span)) }
     return flaws.isEmpty
   }
 
-  func inputs(in scope: BuildStep.Scope, _ source: SourceFiles, _ checkout: Checkout) throws(ShippingFlaw)
+  public func inputs(in scope: BuildStep.Scope, _ source: SourceFiles, _ checkout: Checkout)
+    throws(ShippingFlaw)
     -> StepInputs
   {
     if let known = state.withLock({ $0.inputs[scope] }) { return known }

@@ -1,10 +1,10 @@
 internal import FleetModel
 
 /// What an engine leaves out of an image's context because of `.dockerignore`.
-struct ContextFilter {
+public struct ContextFilter {
   private var rules: [(pattern: PathPattern, isException: Bool)] = []
 
-  init(of context: SourceFiles, dockerfile: String) throws(ShippingFlaw) {
+  public init(of context: SourceFiles, dockerfile: String) throws(ShippingFlaw) {
     let lists: [ScannedFile] = [dockerfile + ".dockerignore", ".containerignore", ".dockerignore"].compactMap
     { name in
       context.files.first { $0.file.name == name }
@@ -19,5 +19,5 @@ struct ContextFilter {
     }
   }
 
-  func admits(_ name: String) -> Bool { rules.last { $0.pattern.matches(name) }?.isException ?? true }
+  public func admits(_ name: String) -> Bool { rules.last { $0.pattern.matches(name) }?.isException ?? true }
 }

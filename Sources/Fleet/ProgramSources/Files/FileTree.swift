@@ -3,7 +3,7 @@ internal import Diagnostics
 internal import Host
 
 /// The files and links below a directory. Each link also gives a copy of what it leads to.
-struct FileTree {
+public struct FileTree: Sendable {
   static let mostFiles: Int = TreeList.fileLimit
 
   enum Kind {
@@ -121,14 +121,14 @@ struct FileTree {
   }
 
   /// What is left of a path behind a directory. By bytes: a name may begin with a combining mark.
-  static func relative(_ path: String, to directory: String) -> String? {
+  public static func relative(_ path: String, to directory: String) -> String? {
     let start = directory == "/" ? "" : directory
     guard path.utf8.starts(with: start.utf8) else { return nil }
     let rest = path.utf8.dropFirst(start.utf8.count)
     return rest.isEmpty || rest.first == 47 ? String(decoding: rest.dropFirst(), as: UTF8.self) : nil
   }
 
-  static func name(of path: String) -> String {
+  public static func name(of path: String) -> String {
     String(decoding: path.utf8.split(separator: 47).last ?? ""[...].utf8, as: UTF8.self)
   }
 }

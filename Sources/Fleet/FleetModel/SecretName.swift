@@ -1,8 +1,8 @@
 /// What the name of a key, an option or a variable says of its value.
-struct SecretName {
+public struct SecretName {
   private let words: [String]
 
-  init(_ name: String) {
+  public init(_ name: String) {
     words = name.lowercased().split { character in
       guard let byte = character.asciiValue else { return !(character.isLetter || character.isNumber) }
       return !((97...122).contains(byte) || (48...57).contains(byte))
@@ -10,7 +10,7 @@ struct SecretName {
   }
 
   /// Whether it names a secret itself rather than where it is kept.
-  var isSecret: Bool {
+  public var isSecret: Bool {
     guard let last = words.last,
       !["file", "path", "dir", "directory", "id", "name", "ttl", "length", "kind"].contains(last)
     else { return false }
@@ -25,7 +25,7 @@ struct SecretName {
   /// signs count too.
   ///
   /// - Parameter ofPrivateKey: Whether the secret is the key of a certificate.
-  func refusesPath(ofPrivateKey: Bool, isOption: Bool) -> Bool {
+  public func refusesPath(ofPrivateKey: Bool, isOption: Bool) -> Bool {
     // OpenVPN's --askpass and the --jwtsecret of Ethereum's clients name files.
     let places: [String] =
       ["file", "filename", "path", "location", "askpass"] + (isOption ? ["jwtsecret"] : [])

@@ -1,20 +1,33 @@
 internal import Diagnostics
 internal import Encodings
-internal import FleetModel
+public import FleetModel
 internal import Host
 
 /// `release: {from: git}`. Nothing depends on the commits before, so a shallow clone builds the same release.
-struct GitRelease {
+public struct GitRelease {
   /// 2020-01-01T00:00:00Z: seconds since then have nine digits until 2051.
   private static let firstSecond = 1_577_836_800
   /// For clocks that differ a little.
   private static let tolerance = 60
 
-  let profiles: ProfileSet
-  let sources: SourceReader
+  private let sources: SourceReader
+  private let profilePaths: [String]
+  private let isValidVersion: (String) -> Bool
+
+  /// Creates a reader for the commit of the checkout that contains a fleet.
+  ///
+  /// - Parameters:
+  ///   - sources: The fleet's sources, which also collect the findings.
+  ///   - profilePaths: The files that the fleet was loaded from. An untracked one counts as a change.
+  ///   - isValidVersion: Returns whether a tag may serve as the release's version.
+  public init(sources: SourceReader, profilePaths: [String], isValidVersion: @escaping (String) -> Bool) {
+    self.sources = sources
+    self.profilePaths = profilePaths
+    self.isValidVersion = isValidVersion
+  }
 
   /// The release with the version, sequence and date of the commit. All sources must have been read.
-  func completing(_ release: Release) -> Release {
+  public func completing(_ release: Release) -> Release {
     let origin = release.version.origin
     guard let (tree, places) = sources.checkout(for: "the release", ShippingRules.noCommit, at: origin.span)
     else { return release }
@@ -40,7 +53,7 @@ struct GitRelease {
     }
     let commit = Release.Commit(
       id: String(words[0]), hasChanges: sources.hasChanges || profilesDiffer(in: tree, places))
-    let name = Self.tag(git) ?? String(commit.id.prefix(7))
+    let name = tag(git) ?? String(commit.id.prefix(7))
     let seconds = max(time, Self.firstSecond + 1)
     var release = release
     release.commit = commit
@@ -51,10 +64,10 @@ struct GitRelease {
   }
 
   /// The commit's highest tag that looks like a version. Its dot tells it from a node's name in `rollback`.
-  private static func tag(_ git: Git) -> String? {
+  private func tag(_ git: Git) -> String? {
     let words = ["tag", "--no-column", "--points-at", "HEAD", "--sort=-version:refname"]
     return (try? git.records(words, separator: 10))?.first {
-      $0.contains(".") && $0.utf8.count <= 40 && Grammar.fileName.accepts($0)
+      $0.contains(".") && $0.utf8.count <= 40 && isValidVersion($0)
     }
   }
 
@@ -64,9 +77,8 @@ struct GitRelease {
       places.closedPlace(of: path) == nil && places.fleets.contains { FileTree.relative(path, to: $0) != nil }
     }
     let tracked = Set(tree.tracked.entries.map(\.path))
-    let read = profiles.digests.map { profiles.folder + "/" + $0.path } + profiles.nodes.map(\.path)
     return tree.changed.contains(where: isProfile)
-      || read.map(HostFile.real).contains {
+      || profilePaths.map(HostFile.real).contains {
         FileTree.relative($0, to: tree.top) != nil && !tracked.contains($0)
       }
   }

@@ -2,6 +2,7 @@ internal import Diagnostics
 internal import Digests
 internal import FleetModel
 internal import Host
+internal import ProgramSources
 internal import YAMLSources
 
 /// Finds the step that gets a container's image. Nothing is built or fetched here.

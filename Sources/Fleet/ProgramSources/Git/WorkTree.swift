@@ -1,9 +1,9 @@
 internal import Host
 
 /// What git says of a checkout and its submodules. Paths are absolute.
-struct WorkTree {
+public struct WorkTree: Sendable {
   /// Its top directory.
-  let top: String
+  public let top: String
   /// What git tracks and the checkout has, with the modes that a commit would record.
   private(set) var tracked = FileTree()
   /// Tracked paths that differ from the commit, deleted ones included.

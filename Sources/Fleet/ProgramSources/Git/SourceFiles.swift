@@ -1,23 +1,23 @@
 internal import Diagnostics
 internal import Encodings
-internal import FleetModel
+public import FleetModel
 internal import Host
 
 /// The files that a `source` stands for.
-struct SourceFiles {
+public struct SourceFiles: Sendable {
   /// Absolute, without links.
-  let path: String
+  public let path: String
   /// The top directory of its checkout.
-  let top: String
-  let isDirectory: Bool
-  let files: [ScannedFile]
-  let shipped: ShippedDirectory
+  public let top: String
+  public let isDirectory: Bool
+  public let files: [ScannedFile]
+  public let shipped: ShippedDirectory
   /// Names of the files that git neither tracks nor ignores.
-  let untracked: [String]
+  public let untracked: [String]
   /// Names of tracked files that are left out only because they share a directory with the stores or the results.
   private let displaced: [String]
   /// Exclusions that match nothing.
-  let idle: [String]
+  public let idle: [String]
   /// Whether the files differ from those of the commit.
   let hasChanges: Bool
 
@@ -75,7 +75,7 @@ struct SourceFiles {
       }
   }
 
-  var displacement: ShippingFlaw? {
+  public var displacement: ShippingFlaw? {
     guard !displaced.isEmpty else { return nil }
     return ShippingFlaw(
       ShippingRules.untracked,
@@ -84,7 +84,7 @@ struct SourceFiles {
   }
 
   /// A path for git in the working directory; at the top of the checkout if that is elsewhere.
-  static func word(_ path: String, in top: String) -> String {
+  public static func word(_ path: String, in top: String) -> String {
     let here = WorkingFolder().path ?? top
     let way = WorkingFolder.way(from: FileTree.relative(here, to: top) == nil ? top : here, to: path)
     return shellWord(way.hasPrefix("-") ? "./" + way : way)

@@ -4,7 +4,7 @@ internal import FleetModel
 
 /// Files on their way to the nodes, and the guards that all of them pass.
 public struct OutgoingFiles: Sendable {
-  enum Kind {
+  public enum Kind: Sendable {
     case source(SourceFiles)
     /// What a Dockerfile can copy.
     case context(SourceFiles)
@@ -28,6 +28,13 @@ public struct OutgoingFiles: Sendable {
   let files: [ScannedFile]
   public let subject: String
   let span: Span?
+
+  public init(kind: Kind, files: [ScannedFile], subject: String, span: Span?) {
+    self.kind = kind
+    self.files = files
+    self.subject = subject
+    self.span = span
+  }
 
   /// Where they are read.
   public var contents: [(path: String, digest: SHA256Digest)] { files.map { ($0.path, $0.file.digest) } }
@@ -64,7 +71,7 @@ public struct OutgoingFiles: Sendable {
     }
   }
 
-  func pointers(severity: Severity?) -> [ShippingFlaw] {
+  public func pointers(severity: Severity?) -> [ShippingFlaw] {
     let found: [ScannedFile] = files.filter(\.isPointer)
     return found.prefix(1).map {
       ShippingFlaw(

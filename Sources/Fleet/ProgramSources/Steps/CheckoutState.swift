@@ -23,10 +23,10 @@ public struct CheckoutState {
   private var untracked: [String] = []
 
   /// - Parameter outputs: Those of all steps, as absolute paths without links.
-  public init(for step: BuildStep, _ scope: BuildStep.Scope, in context: FleetContext, outputs: [String])
+  public init(for step: BuildStep, _ scope: BuildStep.Scope, in sources: SourceReader, outputs: [String])
     throws(Diagnostic)
   {
-    do throws(ShippingFlaw) { try read(step, scope, context.sources, outputs) } catch {
+    do throws(ShippingFlaw) { try read(step, scope, sources, outputs) } catch {
       throw error.finding(of: "the source of \(step.subject)", at: step.output.span)
     }
   }
@@ -49,7 +49,7 @@ public struct CheckoutState {
   {
     let places: ProjectPlaces.Resolved = sources.places
     let tree: WorkTree = try ShippingFlaw.askingGit { () throws(Git.Failure) in
-      try WorkTree(around: sources.profiles.folder)
+      try WorkTree(around: sources.fleet.directory)
     }
     let source: SourceFiles = try SourceFiles(
       scope.source, excluded: scope.excluded, in: tree, places: places)

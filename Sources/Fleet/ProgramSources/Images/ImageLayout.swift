@@ -1,5 +1,5 @@
-public import Digests
 internal import Diagnostics
+public import Digests
 internal import Encodings
 public import FleetModel
 internal import Host

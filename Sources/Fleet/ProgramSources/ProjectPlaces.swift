@@ -14,7 +14,7 @@ public struct ProjectPlaces: Sendable {
   }
 
   /// The same for one fleet, as absolute paths without links.
-  struct Resolved {
+  public struct Resolved: Sendable {
     /// The fleet's directory, then that of the fleet which it uses.
     let fleets: [String]
     /// The directories of all fleets, and the parts of these two; a source may be inside.
@@ -22,17 +22,17 @@ public struct ProjectPlaces: Sendable {
     /// Of all fleets.
     private let names: Set<String>
     /// The directories that may have stores, with those of labs.
-    let stores: [String]
+    public let stores: [String]
     /// Stores and results, with their names for findings.
     let closed: [(path: String, title: String)]
     private let results: [String]
 
-    init(of set: ProfileSet) {
-      let fleets = set.folders.map { HostFile.real($0.path) }
-      let name = set.name ?? ""
+    init(of location: FleetLocation) {
+      let fleets = location.directories.map(HostFile.real)
+      let name = location.name
       // A run with other directories, such as a lab's, still leaves out those that the fleet usually has.
       let both = { (given: String?, standard: String, entry: String) -> [String] in
-        let usual = (set.places?.project ?? "") + standard
+        let usual = (location.places?.project ?? "") + standard
         // A fresh clone has only the line that keeps the fleet's directory out of git.
         let ignored = (try? HostFile.read(usual + "/.gitignore", limit: 1 << 20)) ?? []
         let isUsed =
@@ -42,19 +42,19 @@ public struct ProjectPlaces: Sendable {
       }
       // With `--secrets .` the directory is the whole project.
       let own = { (path: String) in FileTree.relative(fleets[0], to: path) == nil ? path : path + "/" + name }
-      let parts = ["fleet.yaml"] + DocumentKind.allCases.compactMap(\.folder)
       self.fleets = fleets
       // An app may have files of its own beside the fleets.
-      let shelves: [String] = both(set.places?.profiles, "profiles", FileTree.name(of: fleets[0]))
+      let shelves: [String] = both(location.places?.profiles, "profiles", FileTree.name(of: fleets[0]))
       let all: [String] = fleets + shelves.flatMap(Self.fleets(in:))
       names = Set(all.map(FileTree.name) + [name])
-      profiles = Set(all).sorted() + fleets.flatMap { fleet in parts.map { fleet + "/" + $0 } }
-      let project: String = set.places?.project ?? ""
-      let labs: [String] = [set.places?.out ?? "out", project + "out"].map { $0 + "/.lab/secrets" }
-      stores = ([set.places?.secrets ?? "secrets", project + "secrets"] + labs).map(HostFile.real)
-      results = both(set.places?.out, "out", name).map(own)
+      profiles =
+        Set(all).sorted() + fleets.flatMap { fleet in location.profileEntries.map { fleet + "/" + $0 } }
+      let project: String = location.places?.project ?? ""
+      let labs: [String] = [location.places?.out ?? "out", project + "out"].map { $0 + "/.lab/secrets" }
+      stores = ([location.places?.secrets ?? "secrets", project + "secrets"] + labs).map(HostFile.real)
+      results = both(location.places?.out, "out", name).map(own)
       closed =
-        both(set.places?.secrets, "secrets", name).map { (own($0), "the secret store") }
+        both(location.places?.secrets, "secrets", name).map { (own($0), "the secret store") }
         + results.map { ($0, "the output directory") }
         + fleets.map { ($0 + "/" + Fleet.storeIdentityFile, "the secret store") }
     }
@@ -103,7 +103,7 @@ public struct ProjectPlaces: Sendable {
     /// The place that the output of a build step is in or above. A source among the profiles may have its output there.
     ///
     /// An output is harmless if it is only beside imagegen's files, as `out/site` and `profiles/shop/dist` are.
-    func place(replacedBy output: String, of source: String, checkout top: String)
+    public func place(replacedBy output: String, of source: String, checkout top: String)
       -> (title: String, isHarmless: Bool)?
     {
       let contains = { (outer: String, inner: String) in FileTree.relative(inner, to: outer) != nil }

@@ -1,6 +1,7 @@
 internal import Diagnostics
 internal import FleetModel
 internal import Host
+internal import ProgramSources
 internal import YAMLSources
 
 /// Finds the build step of a program or a directory. Nothing runs here.

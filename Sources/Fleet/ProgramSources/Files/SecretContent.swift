@@ -1,3 +1,5 @@
+internal import FleetModel
+
 /// Tells files that should not be given to every user of every node.
 public enum SecretContent {
   /// How many bytes of a file are looked at.
