@@ -264,15 +264,6 @@ public enum Architecture: String, CaseIterable, Sendable {
   case aarch64
 }
 
-/// Parts of `out/FLEET/NODE`, and the node's place in the flake.
-public enum Output: String, CaseIterable, Comparable, Sendable {
-  case nixos, units, files, bundle, netboot, vm, report
-  case extraFiles = "extra-files"
-  case cloudInit = "cloud-init"
-
-  public static func < (left: Output, right: Output) -> Bool { left.rawValue < right.rawValue }
-}
-
 /// A network interface of a node.
 public struct Link: Sendable {
   /// What the interface is made of.

@@ -72,7 +72,7 @@ struct ComposedNode: Sendable {
     var tree = composition.merge(base.tree, settings(of: file), as: NodeSchema.node)
     let layers = base.layers + [file]
     // Outputs come last: a later file may change the system, and with it what `outputs+` adds to.
-    composition.standardOutputs = NodeSettings.standardOutputs(
+    composition.standardOutputs = Output.defaults(
       isNixOS: tree["target"]?["distribution"] == nil)
     for change in layers.flatMap({ $0.entries.filter(isOutputs) }) {
       tree = composition.merge(

@@ -77,8 +77,7 @@ enum NodeSchema {
     Field("target", .object(target), "The operating system.", example: "{nixos: \"25.11\"}"),
     Field(
       "outputs", .list(.scalar(Grammar.choice(Output.self)), minimum: 0), "Outputs to write for the node.",
-      default: .described(
-        "all but cloud-init on NixOS; elsewhere units, files, bundle, report and extra-files"),
+      default: .described(Output.defaultsDescription),
       example: "[units, files, report]"),
     Field(
       "access", .object(access), "How operators log in.",

@@ -107,11 +107,7 @@ struct NodeSettings {
     guard tree["outputs"] == nil else {
       return Set(tree.list("outputs", Output.init(rawValue:)).map(\.value))
     }
-    return Set(Self.standardOutputs(isNixOS: isNixOS))
-  }
-
-  static func standardOutputs(isNixOS: Bool) -> [Output] {
-    isNixOS ? Output.allCases.filter { $0 != .cloudInit } : [.units, .files, .extraFiles, .bundle, .report]
+    return Set(Output.defaults(isNixOS: isNixOS))
   }
 
   func secretsDirectory(isNixOS: Bool) -> TargetPath {
