@@ -26,7 +26,7 @@ import Testing
       }
     }
     for kind in DocumentKind.allCases { visit(.object(kind.schema)) }
-    for schema in ReferenceSchema.variants { visit(.object(schema)) }
+    for schema in ReferenceKeys.variants { visit(.object(schema)) }
     return found
   }()
 

@@ -71,7 +71,7 @@ import YAMLSources
     }
     let places =
       DocumentKind.allCases.map(\.schema) + [ServiceSchema.sandbox, ProjectSchema.document]
-      + ServiceSchema.credentials + ReferenceSchema.variants
+      + ServiceSchema.credentials + ReferenceKeys.variants
     let keys = tree.entries.map { ListOperator.split($0.key).name }
     let fitting = places.filter { place in keys.allSatisfy { place.field($0) != nil } }
     let reports = (fitting.isEmpty ? places : fitting).map { schema in

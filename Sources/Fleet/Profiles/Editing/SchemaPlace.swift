@@ -70,9 +70,9 @@ struct SchemaPlace {
       let chosen = objects.filter { keys.contains($0.fields[0].name) }
       return below((chosen.isEmpty ? objects : chosen).flatMap(\.fields))
     case .either(_, let long): return SchemaPlace(long, place, path).fields(beside: keys)
-    case .value where keys.isEmpty: return ReferenceSchema.variants.flatMap { Self.fields(of: $0).prefix(1) }
+    case .value where keys.isEmpty: return ReferenceKeys.variants.flatMap { Self.fields(of: $0).prefix(1) }
     case .value, .content:
-      let reference = ReferenceSchema.variants.first { variant in
+      let reference = ReferenceKeys.variants.first { variant in
         keys.contains(variant.fields[0].name) && keys.allSatisfy { variant.field(named: $0) != nil }
       }
       return reference.map { Self.fields(of: $0) } ?? []

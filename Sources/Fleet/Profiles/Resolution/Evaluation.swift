@@ -133,7 +133,7 @@ struct Evaluation {
   private mutating func reportNearReference(_ entries: [YAMLEntry]) {
     guard entries.contains(where: { $0.key == "as" && $0.value.scalarText?.contains("{") == true }),
       let leading = Reference.leadingEntry(entries),
-      let schema = ReferenceSchema.variant(startedBy: leading.key),
+      let schema = ReferenceKeys.variant(startedBy: leading.key),
       let other = entries.first(where: { schema.field(named: $0.key) == nil })
     else { return }
     report.add(

@@ -117,7 +117,7 @@ extension Evaluation {
   }
 
   private func knows(_ key: String, _ word: String, at span: Span) -> Bool {
-    guard let field = ReferenceSchema.variant(startedBy: key)?.fields.first,
+    guard let field = ReferenceKeys.variant(startedBy: key)?.fields.first,
       case .scalar(let grammar) = field.type,
       grammar.accepts(word)
     else { return false }
@@ -174,7 +174,7 @@ extension Reference {
         return String(decoding: word, as: UTF8.self)
       }
       let key = name()
-      guard let schema = ReferenceSchema.variant(startedBy: key), rest.popFirst() == UInt8(ascii: ":") else {
+      guard let schema = ReferenceKeys.variant(startedBy: key), rest.popFirst() == UInt8(ascii: ":") else {
         return nil
       }
       let word = name()

@@ -5,7 +5,7 @@ enum Reference {
   /// Whether a mapping is a reference: its telling key is one, names something, and there is no key but that
   /// one's.
   static func isReference(_ entries: [YAMLEntry]) -> Bool {
-    guard let leading = leadingEntry(entries), let schema = ReferenceSchema.variant(startedBy: leading.key)
+    guard let leading = leadingEntry(entries), let schema = ReferenceKeys.variant(startedBy: leading.key)
     else {
       return false
     }
@@ -33,7 +33,7 @@ enum Reference {
   /// The entry that tells which reference it is: `each` and `leader` before `port`, which they have too.
   static func leadingEntry(_ entries: [YAMLEntry]) -> YAMLEntry? {
     entries.first { $0.key == "each" || $0.key == "leader" }
-      ?? entries.first { ReferenceSchema.leadingKeys.contains($0.key) }
+      ?? entries.first { ReferenceKeys.leadingKeys.contains($0.key) }
   }
 
   /// What `{name}` and its like stand for in a form.
@@ -109,7 +109,7 @@ enum Reference {
         return String(rest[brace])
       }
       let word = String(rest[rest.index(after: brace)..<close])
-      guard ReferenceSchema.placeholders.contains(word) else { return "{\(word)}" }
+      guard ReferenceKeys.placeholders.contains(word) else { return "{\(word)}" }
       rest = rest[rest.index(after: close)...]
     }
     return nil

@@ -8,9 +8,9 @@ extension SchemaValidation {
       return wrongType(node, expected: "a single value or a reference", key: "the value")
     }
     guard let leading = Reference.leadingEntry(entries),
-      let schema = ReferenceSchema.variant(startedBy: leading.key)
+      let schema = ReferenceKeys.variant(startedBy: leading.key)
     else {
-      let known = ReferenceSchema.variants.compactMap { $0.fields.first?.name }
+      let known = ReferenceKeys.variants.compactMap { $0.fields.first?.name }
       report.add(
         Diagnostic(
           ProfileRules.unknownKey, "unknown reference \(quoted(first.key))", at: first.keySpan,
@@ -39,7 +39,7 @@ extension SchemaValidation {
         Diagnostic(
           ProfileRules.invalidValue, "the text does not contain {value}", at: node.span,
           help: "write {value} where the secret belongs, or remove `as`"))
-    } else if let word = ReferenceSchema.placeholders.first(where: { Reference.form(form, has: $0) }) {
+    } else if let word = ReferenceKeys.placeholders.first(where: { Reference.form(form, has: $0) }) {
       report.add(
         Diagnostic(
           ProfileRules.unknownPlaceholder, "{\(word)} is not replaced beside a secret", at: node.span,
@@ -58,7 +58,7 @@ extension SchemaValidation {
     report.add(
       Diagnostic(
         ProfileRules.unknownPlaceholder, "unknown placeholder \(quoted(word))", at: node.span,
-        help: "known: " + ReferenceSchema.placeholders.map { "{\($0)}" }.joined(separator: ", ")))
+        help: "known: " + ReferenceKeys.placeholders.map { "{\($0)}" }.joined(separator: ", ")))
   }
 
   /// What `toml+` puts over a file's content: there null removes a key.

@@ -11,7 +11,7 @@ public enum JSONSchema {
       } + [JSONValue.Member("settings", definitions.document(ProjectSchema.document, isComposed: false))]
     let reference = JSONValue.Member(
       "reference",
-      .object(["oneOf": .array(ReferenceSchema.variants.map { definitions.document($0, isComposed: false) })])
+      .object(["oneOf": .array(ReferenceKeys.variants.map { definitions.document($0, isComposed: false) })])
     )
     let shared = [
       reference, JSONValue.Member("content", SchemaDefinitions.content),

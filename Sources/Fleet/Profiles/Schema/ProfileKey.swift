@@ -95,7 +95,7 @@ struct ProfileKeyWalk {
     walk.visit(
       ObjectSchema("a node", [NodeSchema.node.fields[0], NodeSchema.role.fields[0]]), .node)
     walk.visit(NodeSchema.node, .node)
-    for variant in ReferenceSchema.variants { walk.visitReference(variant) }
+    for variant in ReferenceKeys.variants { walk.visitReference(variant) }
     walk.visit(ProjectSchema.document, .settings)
     return walk.keys
   }()
