@@ -1,5 +1,6 @@
 internal import Diagnostics
 internal import FleetModel
+internal import ProgramSources
 internal import YAMLSources
 
 extension ServiceResolution {
