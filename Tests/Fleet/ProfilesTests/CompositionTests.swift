@@ -18,7 +18,7 @@ import YAMLSources
   }
 
   private func service(_ layers: String...) throws -> String {
-    try compose(layers, as: ServiceSchema.document).text
+    try compose(layers, as: ServiceKeys.document).text
   }
 
   private func compose(_ layers: [String], as schema: ObjectSchema) throws -> (

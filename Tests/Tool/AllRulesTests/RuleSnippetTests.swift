@@ -70,8 +70,8 @@ import YAMLSources
       return String(decoding: text[Int(span.start)..<Int(span.end)], as: UTF8.self).contains("…")
     }
     let places =
-      DocumentKind.allCases.map(\.schema) + [ServiceSchema.sandbox, ProjectSchema.document]
-      + ServiceSchema.credentials + ReferenceKeys.variants
+      DocumentKind.allCases.map(\.schema) + [SandboxKeys.schema, ProjectSchema.document]
+      + CredentialKeys.variants + ReferenceKeys.variants
     let keys = tree.entries.map { ListOperator.split($0.key).name }
     let fitting = places.filter { place in keys.allSatisfy { place.field($0) != nil } }
     let reports = (fitting.isEmpty ? places : fitting).map { schema in

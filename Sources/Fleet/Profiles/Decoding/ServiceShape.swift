@@ -45,9 +45,9 @@ enum ServiceShape {
     let isUnused: Bool = service["program"] != nil && programRunners.allSatisfy { service[$0] == nil }
     let isDaemon: Bool = !withoutUnit.split(service).others.isEmpty || isUnused
     guard isDaemon, alternatives.contains(where: { service[$0] != nil }) else { return Report() }
-    return ["program", "command"].filter { service[$0] == nil }.compactMap(ServiceSchema.document.field)
+    return ["program", "command"].filter { service[$0] == nil }.compactMap(ServiceKeys.document.field)
       .reduce(into: Report()) {
-        $0.add(.missingKey($1, of: ServiceSchema.document, at: service.span))
+        $0.add(.missingKey($1, of: ServiceKeys.document, at: service.span))
       }
   }
 

@@ -100,8 +100,8 @@ struct ExpansionAdvice {
       ["$MAINPID", "${MAINPID}"].contains(words[2])
     else { return nil }
     let name = words[1] == "-1" ? "HUP" : String(words[1].trimmingPrefix("-"))
-    let signal = ServiceSchema.reload.canonicalForm(of: name, isPlain: true)
-    return signal.hasPrefix("SIG") && ServiceSchema.reload.accepts(signal) ? signal : nil
+    let signal = Grammar.reloadMethod.canonicalForm(of: name, isPlain: true)
+    return signal.hasPrefix("SIG") && Grammar.reloadMethod.accepts(signal) ? signal : nil
   }
 
   /// Returns the command as a script for `sh -c`. References follow the script, which names them by position.

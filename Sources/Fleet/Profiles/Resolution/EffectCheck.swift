@@ -59,9 +59,9 @@ struct EffectCheck {
     for service in found.contains(where: { $0.finding.path == "services" }) ? [] : node.services.map(\.value)
     {
       if let tree = overridden[service] {
-        found += Self.findings(in: tree, .object(ServiceSchema.document), path: [], circumstances)
+        found += Self.findings(in: tree, .object(ServiceKeys.document), path: [], circumstances)
       } else if let tree = declared[service]?.tree {
-        found += shared(.service(service), circumstances) { (tree, ServiceSchema.document, []) }
+        found += shared(.service(service), circumstances) { (tree, ServiceKeys.document, []) }
       }
     }
     count += 1

@@ -368,12 +368,12 @@ enum NodeTemplates {
     guard let declared = context.templates[service] else { return nil }
     guard let overrides = node.overrides[service] else { return Checked(declared) }
     var composition = Composition()
-    let tree = overrides.reduce(declared.tree) { composition.merge($0, $1, as: ServiceSchema.document) }
+    let tree = overrides.reduce(declared.tree) { composition.merge($0, $1, as: ServiceKeys.document) }
     var report = composition.report
     if !context.fleet.compatibility.includes(.acceptedMergeRules) {
       report.merge(composition.changedMeanings)
     }
-    report.merge(Completeness.report(on: tree, as: ServiceSchema.document))
+    report.merge(Completeness.report(on: tree, as: ServiceKeys.document))
     var decoder = ServiceDecoder(tree, folder: declared.folder)
     let decoded = decoder.decode()
     report.merge(decoder.report)

@@ -10,8 +10,8 @@ enum ContainerHabits {
 
   /// - Parameter title: That of the mapping's schema.
   static func help(forUnknown key: String, in title: String) -> String? {
-    title == ContainerGrammar.title
-      ? inContainer(key) : title == ServiceSchema.document.title ? inService(key) : nil
+    title == ContainerKeys.title
+      ? inContainer(key) : title == ServiceKeys.document.title ? inService(key) : nil
   }
 
   private static func inContainer(_ key: String) -> String? {

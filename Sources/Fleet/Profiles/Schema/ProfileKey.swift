@@ -91,7 +91,7 @@ struct ProfileKeyWalk {
   static let all: [ProfileKey] = {
     var walk = ProfileKeyWalk()
     walk.visit(FleetSchema.document, .fleet)
-    walk.visit(ServiceSchema.document, .service)
+    walk.visit(ServiceKeys.document, .service)
     walk.visit(
       ObjectSchema("a node", [NodeSchema.node.fields[0], NodeSchema.role.fields[0]]), .node)
     walk.visit(NodeSchema.node, .node)

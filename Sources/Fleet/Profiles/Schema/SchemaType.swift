@@ -161,7 +161,7 @@ public enum DocumentKind: String, CaseIterable, Sendable {
   var schema: ObjectSchema {
     switch self {
     case .fleet: FleetSchema.document
-    case .service: ServiceSchema.document
+    case .service: ServiceKeys.document
     case .role: NodeSchema.role
     case .node: NodeSchema.node
     }

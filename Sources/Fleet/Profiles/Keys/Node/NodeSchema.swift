@@ -134,7 +134,7 @@ enum NodeSchema {
       "parameters", .map(key: Grammar.name, value: .map(key: Grammar.name, value: .scalar(Grammar.text))),
       "Parameter values, by service.", example: "{store: {replicas: 3}}"),
     Field(
-      "override", .map(key: Grammar.name, value: .object(ServiceSchema.partial)),
+      "override", .map(key: Grammar.name, value: .object(ServiceKeys.partial)),
       "Overrides for services, by service.", example: "{store: {start: {timeout: 5min}}}"),
     Field(
       "nix", .additive(Grammar.relativePath),

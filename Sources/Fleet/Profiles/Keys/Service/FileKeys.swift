@@ -1,68 +1,76 @@
-internal import Diagnostics
 internal import FleetModel
-internal import ProgramSources
-internal import YAMLSources
 
-/// `files`, `environment` and `environment-file`.
-extension ServiceSchema {
-  static let file = ObjectSchema(
+/// The keys of a file or directory in a service's `files`.
+enum FileKeys {
+  static let schema: ObjectSchema = .init(
     "a file",
-    [
-      Field(
-        "path", .scalar(Grammar.fileOrDirectoryPath), "Path of the file.",
-        default: .described("`/etc/SERVICE/NAME.FORMAT`, or `/etc/SERVICE/NAME` for a directory"),
-        example: "/etc/store/store.toml"),
-      Field(
-        "mode", .scalar(Grammar.mode), "Permissions of the file.", default: .value("0644"),
-        example: "\"0640\""),
-      Field(
-        "owner", .scalar(Grammar.account), "Owner of the file.", default: .value("root"), example: "store"),
-      Field(
-        "toml", .content, "Content as a TOML table.", example: "{listen: {listen: api}, node: {node: name}}"),
-      Field(
-        "json", .content, "Content as a JSON value.", example: "{listen: {listen: api}, node: {node: name}}"),
-      Field(
-        "env", .map(key: Grammar.variable, value: word), "Content as environment variables.",
-        example: "{NODE_NAME: {node: name}}"),
-      Field(
-        "text", .value(Grammar.lines), "Content as plain text.", example: "maintenance window on Sundays"),
-      Field(
-        "source", .scalar(Grammar.sourcePath),
-        "Text file or directory in the git repository to copy, relative to the fleet's directory.",
-        example: "../../shop.ini"),
-      Field(
-        "builtin", .scalar(Grammar.choice(BuiltinFile.self)),
-        "Content that comes with imagegen, and is updated with it.", example: "backup"),
-      build,
-      Field(
-        "exclude", .list(.scalar(Grammar.innerPath), minimum: 0),
-        "Files and directories that nodes do not get, if the source or the output of `build` is a directory.",
-        effect: .outputs([.bundle]), example: "[drafts]"),
-      Field(
-        "fill", .map(key: FileFilling.marker, value: .content),
-        "Values for markers of your choice in `text` or `source`. A list repeats the marker's line, and an empty one drops it.",
-        example: "{\"@PORT@\": {port: api}}"),
-      Field(
-        "keep", .list(.scalar(FileFilling.marker), minimum: 0),
-        "Beginnings of the lines that belong to a daemon which rewrites the file. Only the first file has the profile's.",
-        example: "[replicaof]"),
-      Field(
-        "restart", .scalar(Grammar.boolean),
-        "Whether a change restarts the service although it has `reload`.",
-        default: .value("false"), example: "true"),
-    ])
+    keys: [path, mode, owner, toml, json, env, text, source, builtin, build, exclude, fill, keep, restart])
 
-  static let environmentFile = ObjectSchema(
-    "an environment file",
-    [
-      Field("path", .scalar(Grammar.path), required: true, "Path of the file.", example: "/etc/store/env"),
-      Field(
-        "mode", .scalar(Grammar.mode), "Permissions of the file.", default: .value("0640"),
-        example: "\"0600\""),
-      Field(
-        "owner", .scalar(Grammar.account), "Owner of the file.", default: .value("root"), example: "store"),
-      Field(
-        "entries", .map(key: Grammar.variable, value: word), required: true, "Variables, in order.",
-        example: "{NODE_NAME: {node: name}}"),
-    ])
+  /// The value stays a text, because a final slash is only valid if the path names a directory.
+  static let path: Key<String> = .init(
+    "path", type: Grammar.fileOrDirectoryPath, summary: "Path of the file.",
+    defaultDescription: "`/etc/SERVICE/NAME.FORMAT`, or `/etc/SERVICE/NAME` for a directory",
+    example: "/etc/store/store.toml")
+
+  static let mode: DefaultedKey<FileMode> = .init(
+    "mode", type: Grammar.mode, summary: "Permissions of the file.", default: "0644", origin: "file.mode",
+    example: "\"0640\"")
+
+  static let owner: DefaultedKey<AccountName> = .init(
+    "owner", type: Grammar.account, summary: "Owner of the file.", default: "root", origin: "file.owner",
+    example: "store")
+
+  static let toml: Field = .init(
+    "toml", type: .content, summary: "Content as a TOML table.",
+    example: "{listen: {listen: api}, node: {node: name}}")
+
+  static let json: Field = .init(
+    "json", type: .content, summary: "Content as a JSON value.",
+    example: "{listen: {listen: api}, node: {node: name}}")
+
+  static let env: Field = .init(
+    "env", type: .map(key: Grammar.variable, value: .argument), summary: "Content as environment variables.",
+    example: "{NODE_NAME: {node: name}}")
+
+  static let text: Key<String> = .init(
+    "text", type: Grammar.lines, acceptsReference: true, summary: "Content as plain text.",
+    example: "maintenance window on Sundays")
+
+  static let source: Key<String> = .init(
+    "source", type: Grammar.sourcePath,
+    summary: "Text file or directory in the git repository to copy, relative to the fleet's directory.",
+    example: "../../shop.ini")
+
+  static let builtin: Key<BuiltinFile> = .init(
+    "builtin", type: Grammar.cases(), summary: "Content that comes with imagegen, and is updated with it.",
+    example: "backup")
+
+  static let build: Field = ProgramKeys.build
+
+  static let exclude: ListKey<String> = .init(
+    "exclude", of: Grammar.innerPath,
+    summary:
+      "Files and directories that nodes do not get, if the source or the output of `build` is a directory.",
+    effect: .outputs([.bundle]), example: "[drafts]")
+
+  static let fill: Field = .init(
+    "fill", type: .map(key: FileFilling.marker, value: .content),
+    summary: """
+      Values for markers of your choice in `text` or `source`. A list repeats the marker's line, and an \
+      empty one drops it.
+      """,
+    example: "{\"@PORT@\": {port: api}}")
+
+  static let keep: ListKey<String> = .init(
+    "keep", of: FileFilling.marker,
+    summary: """
+      Beginnings of the lines that belong to a daemon which rewrites the file. Only the first file has the \
+      profile's.
+      """,
+    example: "[replicaof]")
+
+  static let restart: DefaultedKey<Bool> = .init(
+    "restart", type: Grammar.boolean,
+    summary: "Whether a change restarts the service although it has `reload`.", default: "false",
+    example: "true")
 }

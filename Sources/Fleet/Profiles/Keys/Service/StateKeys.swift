@@ -1,33 +1,17 @@
-internal import Diagnostics
 internal import FleetModel
-internal import YAMLSources
 
-/// `state`.
-extension ServiceSchema {
-  static let state = ObjectSchema(
-    "a state directory",
-    [
-      Field(
-        "path", .scalar(Grammar.statePath), "Path inside /var/lib.",
-        default: .described("the service name"), example: "store/data"),
-      Field("size", .scalar(Grammar.size), "Expected size.", example: "10GiB"),
-      Field(
-        "at", .scalar(Grammar.directoryPath), "Path of the directory in the service's container.",
-        default: .described("its path on the host"), example: "/data"),
-    ])
-}
+/// The keys of a directory in a service's `state`.
+enum StateKeys {
+  static let schema: ObjectSchema = .init("a state directory", keys: [path, size, at])
 
-extension ServiceDecoder {
-  func state(of service: String) -> [StateDirectory] {
-    tree.named("state").compactMap { name, node in
-      if let size = node.sourced(ByteCount.init) {
-        return StateDirectory(name: name, path: Sourced(service, .standard("state.path")), size: size)
-      }
-      var directory: StateDirectory = StateDirectory(
-        name: name, path: node.text("path") ?? Sourced(service, .standard("state.path")),
-        size: node.sourced("size", ByteCount.init))
-      directory.mountPoint = node.sourced("at", TargetPath.init)
-      return directory
-    }
-  }
+  static let path: Key<String> = .init(
+    "path", type: Grammar.statePath, summary: "Path inside /var/lib.", defaultDescription: "the service name",
+    example: "store/data")
+
+  static let size: Key<ByteCount> = .init(
+    "size", type: Grammar.size, summary: "Expected size.", example: "10GiB")
+
+  static let at: Key<TargetPath> = .init(
+    "at", type: Grammar.directoryPath, summary: "Path of the directory in the service's container.",
+    defaultDescription: "its path on the host", example: "/data")
 }
