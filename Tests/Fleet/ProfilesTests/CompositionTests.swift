@@ -14,7 +14,7 @@ import YAMLSources
   }
 
   private func node(_ layers: String...) throws -> String {
-    try compose(layers, as: NodeSchema.node).text
+    try compose(layers, as: NodeKeys.schema).text
   }
 
   private func service(_ layers: String...) throws -> String {
@@ -67,7 +67,7 @@ import YAMLSources
 
   @Test func minusTakesAway() throws {
     #expect(try node("services: [a, b, c]", "services-: [b]") == "{services: [a, c]}")
-    let nothing = try compose(["services: [alpha]", "services-: [alhpa]"], as: NodeSchema.node)
+    let nothing = try compose(["services: [alpha]", "services-: [alhpa]"], as: NodeKeys.schema)
     #expect(nothing.text == "{services: [alpha]}")
     #expect(nothing.findings == ["PR035 cannot remove alhpa: it is not in the list"])
   }
@@ -158,7 +158,7 @@ import YAMLSources
     let base = try parse("mode: bootstrap\nhostname: a\n", 1)
     let over = try parse("mode: join\n", 2)
     var composition = Composition()
-    let composed = composition.merge(base, over, as: NodeSchema.node)
+    let composed = composition.merge(base, over, as: NodeKeys.schema)
     #expect(composed["mode"]?.span.source == SourceID(index: 2))
     #expect(composed["hostname"]?.span.source == SourceID(index: 1))
   }

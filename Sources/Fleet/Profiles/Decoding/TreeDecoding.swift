@@ -43,15 +43,6 @@ extension YAMLNode {
     sourced(key, Grammar.truth, default: value, named: name)
   }
 
-  /// A node's addresses by network: one value or a list of them for each.
-  var nodeAddresses: [(network: Sourced<Name>, address: Sourced<NodeAddress>)] {
-    named("addresses").flatMap { network, value in
-      (value.scalarText == nil ? value.elements : [value]).compactMap { element in
-        element.sourced(NodeAddress.init).map { (network, $0) }
-      }
-    }
-  }
-
   /// The entries of a mapping under a key, each with its name and where that stands.
   func named(_ key: String) -> [(name: Sourced<Name>, node: YAMLNode)] {
     (self[key]?.entries ?? []).compactMap { entry in

@@ -10,7 +10,7 @@ public struct NodeKey: Hashable, Comparable, Sendable, CustomStringConvertible {
   public init?(_ text: String) {
     var (path, rank): ([String], [Int]) = ([], [])
     var (type, rest): (SchemaType, ArraySlice<Substring>) = (
-      .object(NodeSchema.node), text.split(separator: ".", omittingEmptySubsequences: false)[...]
+      .object(NodeKeys.schema), text.split(separator: ".", omittingEmptySubsequences: false)[...]
     )
     while let part = rest.popFirst() {
       if case .either(_, let long) = type { type = long }

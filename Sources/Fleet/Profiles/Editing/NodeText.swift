@@ -43,7 +43,7 @@ public struct NodeText {
     let composition: Checked<ComposedNode> = ComposedNode.compose(
       YAMLNode(content: .mapping(own.entries + [entry]), span: own.span), in: context.profiles, &bases)
     guard let composed = composition.value else {
-      return Checked(nil, Completeness.report(on: own, as: NodeSchema.node))
+      return Checked(nil, Completeness.report(on: own, as: NodeKeys.schema))
     }
     return Checked(
       NodeText(

@@ -42,7 +42,7 @@ struct EffectCheck {
     // What contradicts the target is an error already.
     guard !settings.report.hasErrors else { return }
     let circumstances = circumstances(of: node, settings, overridden)
-    var found = Self.findings(in: node.tree, .object(NodeSchema.composed), path: [], circumstances)
+    var found = Self.findings(in: node.tree, .object(NodeKeys.composedSchema), path: [], circumstances)
     let general = shared(.fleet, circumstances) { [fleet] in
       let entries = fleet.entries.filter { $0.key != "networks" }
       return (YAMLNode(content: .mapping(entries), span: fleet.span), FleetSchema.document, [])

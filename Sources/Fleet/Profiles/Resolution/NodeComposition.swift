@@ -45,7 +45,7 @@ struct ComposedNode: Sendable {
         layers += [role.tree].compactMap(\.self)
       }
       for layer in layers {
-        tree = composition.merge(tree, ComposedNode.settings(of: layer), as: NodeSchema.node)
+        tree = composition.merge(tree, ComposedNode.settings(of: layer), as: NodeKeys.schema)
       }
     }
   }
@@ -69,14 +69,14 @@ struct ComposedNode: Sendable {
     let base = bases[words] ?? Base(words, in: profiles)
     if bases[words] == nil { bases[words] = base }
     var composition = base.composition
-    var tree = composition.merge(base.tree, settings(of: file), as: NodeSchema.node)
+    var tree = composition.merge(base.tree, settings(of: file), as: NodeKeys.schema)
     let layers = base.layers + [file]
     // Outputs come last: a later file may change the system, and with it what `outputs+` adds to.
     composition.standardOutputs = Output.defaults(
       isNixOS: tree["target"]?["distribution"] == nil)
     for change in layers.flatMap({ $0.entries.filter(isOutputs) }) {
       tree = composition.merge(
-        tree, YAMLNode(content: .mapping([change]), span: tree.span), as: NodeSchema.node)
+        tree, YAMLNode(content: .mapping([change]), span: tree.span), as: NodeKeys.schema)
     }
     if profiles.ownFlake != nil { tree = OwnFlakeKeys.keep(OwnFlakeKeys.node, of: tree, &report) }
     var isWhole = base.isWhole
@@ -91,7 +91,7 @@ struct ComposedNode: Sendable {
     }
     var openDisk: Report = Report()
     if isWhole, !report.hasErrors {
-      let missing: Report = Completeness.report(on: tree, as: NodeSchema.composed)
+      let missing: Report = Completeness.report(on: tree, as: NodeKeys.composedSchema)
       openDisk = discoverable(of: missing, in: tree)
       for finding in missing.diagnostics where !openDisk.diagnostics.contains(finding) { report.add(finding) }
       if report.hasErrors { report.merge(openDisk) }
@@ -190,7 +190,7 @@ struct ComposedNode: Sendable {
     guard let first = profiles.defaults.first else { return nil }
     var composition = Composition()
     return profiles.defaults.dropFirst().reduce(settings(of: first)) {
-      composition.merge($0, settings(of: $1), as: NodeSchema.node)
+      composition.merge($0, settings(of: $1), as: NodeKeys.schema)
     }
   }
 

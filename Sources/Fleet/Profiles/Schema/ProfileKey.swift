@@ -93,8 +93,8 @@ struct ProfileKeyWalk {
     walk.visit(FleetSchema.document, .fleet)
     walk.visit(ServiceKeys.document, .service)
     walk.visit(
-      ObjectSchema("a node", [NodeSchema.node.fields[0], NodeSchema.role.fields[0]]), .node)
-    walk.visit(NodeSchema.node, .node)
+      ObjectSchema("a node", keys: [NodeKeys.node, RoleKeys.role]), .node)
+    walk.visit(NodeKeys.schema, .node)
     for variant in ReferenceKeys.variants { walk.visitReference(variant) }
     walk.visit(ProjectSchema.document, .settings)
     return walk.keys

@@ -162,8 +162,8 @@ public enum DocumentKind: String, CaseIterable, Sendable {
     switch self {
     case .fleet: FleetSchema.document
     case .service: ServiceKeys.document
-    case .role: NodeSchema.role
-    case .node: NodeSchema.node
+    case .role: RoleKeys.schema
+    case .node: NodeKeys.schema
     }
   }
 

@@ -50,7 +50,8 @@ enum FleetSchema {
         "cluster-config", .object(clusterConfig), "Configuration file for the first-boot units on the node.",
         effect: .outputs([.extraFiles]), example: "{primary: store, groups: [store], tls: cluster}"),
       Field(
-        "defaults", .object(ObjectSchema("a node", NodeSchema.settings)), "Default settings for every node.",
+        "defaults", .object(ObjectSchema("a node", keys: NodeKeys.settings)),
+        "Default settings for every node.",
         example: "{access: {user: root}, machine: {memory: 4GiB}}"),
     ])
 

@@ -1,47 +1,45 @@
-internal import Diagnostics
 internal import FleetModel
-internal import YAMLSources
 
-/// `first-boot`.
-extension NodeSchema {
-  static let firstBoot = ObjectSchema(
-    "first-boot steps",
-    [
-      Field(
-        "enable", .scalar(Grammar.boolean), "Whether the node has first-boot units.", default: .value("true"),
-        example: "false"),
-      Field(
-        "executable", .scalar(Grammar.path), "Path of the executable on the node.",
-        default: .described(
-          "`imagegen-install` in `/run/current-system/sw/bin` on NixOS, else in `/usr/local/bin`"),
-        effect: .firstBoot, example: "/opt/mycloud/imagegen-install"),
-      Field(
-        "state-directory", .scalar(Grammar.fileName), "Directory for marker files, inside /var/lib.",
-        default: .value("first-boot-automation"), effect: .firstBoot, example: "first-boot"),
-      Field(
-        "cluster-health", .scalar(Grammar.boolean), "Whether to check every endpoint at the end.",
-        default: .value("true"), effect: .firstBoot, example: "false"),
-      Field(
-        "cluster-health-timeout", .scalar(Grammar.limit), "Timeout for the cluster health check.",
-        default: .value("5min"), effect: .clusterHealth, example: "10min"),
-    ])
-}
+/// The keys of a node's `first-boot`.
+enum FirstBootKeys {
+  static let schema: ObjectSchema = .init(
+    "first-boot steps", keys: [enable, executable, stateDirectory, clusterHealth, clusterHealthTimeout])
 
-extension NodeSettings {
-  var firstBoot: FirstBoot {
-    let node = tree["first-boot"] ?? YAMLNode(content: .mapping([]), span: tree.span)
-    let path =
-      tree["target"]?["distribution"] == nil
-      ? "/run/current-system/sw/bin/imagegen-install" : "/usr/local/bin/imagegen-install"
-    return FirstBoot(
-      isEnabled: node.boolean("enable", default: true, named: "first-boot.enable"),
-      stateDirectory: node.text("state-directory")
-        ?? Sourced("first-boot-automation", .standard("first-boot.state-directory")),
-      executable: node.sourced("executable", TargetPath.init)
-        ?? Sourced(TargetPath(path) ?? .root, .standard("first-boot.executable")),
-      clusterHealth: node.boolean("cluster-health", default: true, named: "first-boot.cluster-health"),
-      clusterHealthTimeout: node.sourced(
-        "cluster-health-timeout", TimeSpan.init, default: .seconds(300),
-        named: "first-boot.cluster-health-timeout"))
+  static let enable: DefaultedKey<Bool> = .init(
+    "enable", type: Grammar.boolean, summary: "Whether the node has first-boot units.", default: "true",
+    origin: "first-boot.enable", example: "false")
+
+  static let executable: Key<TargetPath> = .init(
+    "executable", type: Grammar.path, summary: "Path of the executable on the node.",
+    defaultDescription:
+      "`\(executableName)` in `\(nixosProgramDirectory)` on NixOS, else in `\(otherProgramDirectory)`",
+    effect: .firstBoot, example: "/opt/mycloud/imagegen-install")
+
+  static let stateDirectory: DefaultedKey<String> = .init(
+    "state-directory", type: Grammar.fileName, summary: "Directory for marker files, inside /var/lib.",
+    default: "first-boot-automation", origin: "first-boot.state-directory", effect: .firstBoot,
+    example: "first-boot")
+
+  static let clusterHealth: DefaultedKey<Bool> = .init(
+    "cluster-health", type: Grammar.boolean, summary: "Whether to check every endpoint at the end.",
+    default: "true", origin: "first-boot.cluster-health", effect: .firstBoot, example: "false")
+
+  static let clusterHealthTimeout: DefaultedKey<TimeSpan> = .init(
+    "cluster-health-timeout", type: Grammar.limit, summary: "Timeout for the cluster health check.",
+    default: "5min", origin: "first-boot.cluster-health-timeout", effect: .clusterHealth, example: "10min")
+
+  /// The default of `executable` on NixOS.
+  static let nixosExecutable: Sourced<TargetPath> = makeDefaultExecutable(in: nixosProgramDirectory)
+
+  /// The default of `executable` on other systems.
+  static let otherExecutable: Sourced<TargetPath> = makeDefaultExecutable(in: otherProgramDirectory)
+
+  private static let executableName: String = "imagegen-install"
+  private static let nixosProgramDirectory: String = "/run/current-system/sw/bin"
+  private static let otherProgramDirectory: String = "/usr/local/bin"
+
+  /// Returns the default of `executable` for a system that keeps its programs in `directory`.
+  private static func makeDefaultExecutable(in directory: String) -> Sourced<TargetPath> {
+    Grammar.path.parseDefault("\(directory)/\(executableName)", named: "first-boot.executable")
   }
 }

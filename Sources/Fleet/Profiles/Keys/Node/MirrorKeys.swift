@@ -1,35 +1,22 @@
-internal import FleetModel
-internal import YAMLSources
-
-/// `mirrors`.
+/// The keys of a node's `mirrors`.
 enum MirrorKeys {
-  static let schema: ObjectSchema = ObjectSchema(
-    "the mirrors",
-    [
-      Field(
-        "main", .scalar(RepositoryKeys.url), "Archive from which the node gets Debian's packages.",
-        default: .described("that of `--mirror`, else Debian's"),
-        example: "http://mirror.my.example/debian"),
-      Field(
-        "security", .scalar(security),
-        "Archive from which it gets security updates. With `false` it has none, and `status` does not warn of that.",
-        default: .described("Debian's"),
-        example: "http://mirror.my.example/debian-security"),
-    ])
+  static let schema: ObjectSchema = .init(
+    "the mirrors", keys: [main, security])
 
-  private static let security: ScalarType = ScalarType(
+  static let main: Key<String> = .init(
+    "main", type: RepositoryKeys.url, summary: "Archive from which the node gets Debian's packages.",
+    defaultDescription: "that of `--mirror`, else Debian's", example: "http://mirror.my.example/debian")
+
+  static let security: Key<String> = .init(
+    "security", type: urlOrFalse,
+    summary: """
+      Archive from which it gets security updates. With `false` it has none, and `status` does not warn of \
+      that.
+      """,
+    defaultDescription: "Debian's", example: "http://mirror.my.example/debian-security")
+
+  private static let urlOrFalse: ScalarType = .init(
     "an http, https or file URL without a password, or false", pattern: "^((https?|file):[^@ ]+|false)$",
     aliases: Grammar.booleanSpellings.filter { $0.value == "false" }
   ) { $0 == "false" || RepositoryKeys.url.accepts($0) }
-}
-
-extension NodeSettings {
-  var mirrors: Mirrors {
-    var mirrors = Mirrors()
-    mirrors.main = tree["mirrors"]?.text("main")
-    if let security = tree["mirrors"]?.text("security") {
-      mirrors.security = security.value == "false" ? .none : .archive(security)
-    }
-    return mirrors
-  }
 }

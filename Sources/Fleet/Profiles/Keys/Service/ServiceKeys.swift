@@ -48,12 +48,12 @@ enum ServiceKeys {
     example: "{from: \"postgres:17\"}")
 
   static let packages: ListKey<String> = .init(
-    "packages", of: NodeSchema.package, needsExplicitReplacement: true,
+    "packages", of: Grammar.package, needsExplicitReplacement: true,
     summary: "Packages to install, besides those of the node.",
     effect: .withApt(otherwise: .nixos(instead: "install them with the node's package manager")),
     example: "[nginx]")
 
-  static let replacesPackages: Field = NodeSchema.replacedPackages
+  static let replacesPackages: ListKey<String> = NodeKeys.replacesPackages
 
   static let replaces: ListKey<String> = .init(
     "replaces", of: ExistingUnit.grammar,

@@ -1,0 +1,4 @@
+/// The values of `access.host-key-directory`.
+enum HostKeyDirectory: String, CaseIterable {
+  case ssh, secrets
+}
