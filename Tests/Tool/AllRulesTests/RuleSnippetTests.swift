@@ -70,7 +70,7 @@ import YAMLSources
       return String(decoding: text[Int(span.start)..<Int(span.end)], as: UTF8.self).contains("…")
     }
     let places =
-      DocumentKind.allCases.map(\.schema) + [SandboxKeys.schema, ProjectSchema.document]
+      DocumentKind.allCases.map(\.schema) + [SandboxKeys.schema, SettingsKeys.schema]
       + CredentialKeys.variants + ReferenceKeys.variants
     let keys = tree.entries.map { ListOperator.split($0.key).name }
     let fitting = places.filter { place in keys.allSatisfy { place.field($0) != nil } }

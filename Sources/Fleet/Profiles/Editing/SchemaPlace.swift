@@ -7,7 +7,7 @@ struct SchemaPlace {
   /// The top of a file.
   init(_ file: ProfileFile) {
     switch file {
-    case .settings: self.init(.object(ProjectSchema.document), .settings, [])
+    case .settings: self.init(.object(SettingsKeys.schema), .settings, [])
     case .profile(.fleet, _): self.init(.object(DocumentKind.fleet.schema), .fleet, [])
     case .profile(.service, _): self.init(.object(DocumentKind.service.schema), .service, [])
     case .profile(let kind, _): self.init(.object(kind.schema), .node, [])

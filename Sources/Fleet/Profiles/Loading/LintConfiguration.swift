@@ -70,9 +70,9 @@ public struct LintConfiguration: Sendable {
     var report = parsed.report
     guard let tree = parsed.value else { return Checked(nil, report) }
     var validation = SchemaValidation(isComposed: false, source: bytes)
-    validation.validate(tree, as: ProjectSchema.document, key: "settings")
+    validation.validate(tree, as: SettingsKeys.schema, key: "settings")
     report.merge(validation.report)
-    report.merge(Completeness.report(on: tree, as: ProjectSchema.document))
+    report.merge(Completeness.report(on: tree, as: SettingsKeys.schema))
     guard !report.hasErrors, let lint = validation.canonicalForms.applied(to: tree)["lint"] else {
       return Checked(nil, report)
     }

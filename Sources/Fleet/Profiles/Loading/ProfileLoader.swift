@@ -94,11 +94,11 @@ public struct ProfileLoader {
       usesBase = nodes.isEmpty
     }
     var composition = Composition()
-    var fleet = composition.merge(base.map { layer($0) }, layer(tree), as: FleetSchema.document)
+    var fleet = composition.merge(base.map { layer($0) }, layer(tree), as: FleetKeys.schema)
     report.merge(composition.report)
     if fleet["flake"] != nil { fleet = OwnFlakeKeys.keep(OwnFlakeKeys.fleet, of: fleet, &report) }
     if isWhole {
-      let missing = Completeness.report(on: fleet, as: FleetSchema.document)
+      let missing = Completeness.report(on: fleet, as: FleetKeys.schema)
       report.merge(missing)
       isWhole = !missing.hasErrors
     }

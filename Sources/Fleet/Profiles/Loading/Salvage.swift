@@ -17,7 +17,7 @@ struct Damage: Sendable {
   let finding: Diagnostic
 
   private static let knownKeys: Set<String> = Set(
-    (NodeKeys.schema.fields + FleetSchema.document.fields).map(\.name))
+    (NodeKeys.schema.fields + FleetKeys.schema.fields).map(\.name))
 
   /// Whether a key is the wanted one, or a misspelling of it.
   fileprivate static func mayMean(_ key: String, _ wanted: String) -> Bool {

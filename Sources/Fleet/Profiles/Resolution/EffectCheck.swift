@@ -45,14 +45,14 @@ struct EffectCheck {
     var found = Self.findings(in: node.tree, .object(NodeKeys.composedSchema), path: [], circumstances)
     let general = shared(.fleet, circumstances) { [fleet] in
       let entries = fleet.entries.filter { $0.key != "networks" }
-      return (YAMLNode(content: .mapping(entries), span: fleet.span), FleetSchema.document, [])
+      return (YAMLNode(content: .mapping(entries), span: fleet.span), FleetKeys.schema, [])
     }
     fleetWide.formUnion(general.map(\.finding))
     found += general
     for network in settings.entry.addresses.map(\.network) + settings.entry.automatic.map(\.network) {
       guard let tree = fleet["networks"]?[network.description] else { continue }
       found += shared(.network(network), circumstances) {
-        (tree, FleetSchema.network, ["networks", network.description])
+        (tree, NetworkKeys.schema, ["networks", network.description])
       }
     }
     // Where the services have no effect as a whole, their keys need no findings of their own.

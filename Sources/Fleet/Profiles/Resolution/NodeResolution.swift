@@ -221,7 +221,7 @@ public struct NodeResolution {
   private mutating func repositories() -> [Repository] {
     context.profiles.fleet.named("repositories").compactMap { name, tree in
       guard let path = tree.text("key"), let key = include(path, as: "key") else { return nil }
-      let decoded: Checked<Repository> = RepositoryKeys.repository(name, tree, key: key)
+      let decoded: Checked<Repository> = RepositoryDecoder.decodeRepository(named: name, from: tree, key: key)
       report.merge(decoded.report)
       return decoded.value
     }

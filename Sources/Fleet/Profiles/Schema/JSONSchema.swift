@@ -8,7 +8,7 @@ public enum JSONSchema {
     let documents =
       DocumentKind.allCases.map { kind in
         JSONValue.Member(kind.rawValue, definitions.document(kind.schema, isComposed: kind != .service))
-      } + [JSONValue.Member("settings", definitions.document(ProjectSchema.document, isComposed: false))]
+      } + [JSONValue.Member("settings", definitions.document(SettingsKeys.schema, isComposed: false))]
     let reference = JSONValue.Member(
       "reference",
       .object(["oneOf": .array(ReferenceKeys.variants.map { definitions.document($0, isComposed: false) })])

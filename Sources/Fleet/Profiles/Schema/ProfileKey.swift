@@ -90,13 +90,13 @@ struct ProfileKeyWalk {
 
   static let all: [ProfileKey] = {
     var walk = ProfileKeyWalk()
-    walk.visit(FleetSchema.document, .fleet)
+    walk.visit(FleetKeys.schema, .fleet)
     walk.visit(ServiceKeys.document, .service)
     walk.visit(
       ObjectSchema("a node", keys: [NodeKeys.node, RoleKeys.role]), .node)
     walk.visit(NodeKeys.schema, .node)
     for variant in ReferenceKeys.variants { walk.visitReference(variant) }
-    walk.visit(ProjectSchema.document, .settings)
+    walk.visit(SettingsKeys.schema, .settings)
     return walk.keys
   }()
 

@@ -160,7 +160,7 @@ public enum DocumentKind: String, CaseIterable, Sendable {
   /// The schema of the whole file.
   var schema: ObjectSchema {
     switch self {
-    case .fleet: FleetSchema.document
+    case .fleet: FleetKeys.schema
     case .service: ServiceKeys.document
     case .role: RoleKeys.schema
     case .node: NodeKeys.schema

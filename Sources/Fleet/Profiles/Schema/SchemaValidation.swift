@@ -280,7 +280,7 @@ struct SchemaValidation {
     report.add(
       Diagnostic(
         ProfileRules.unknownKey, "unknown key \(quoted(name)) in \(title)", at: entry.keySpan,
-        help: ContainerHabits.help(forUnknown: name, in: title) ?? DiskSchema.help(
+        help: ContainerHabits.help(forUnknown: name, in: title) ?? DiskKeyAdvice.help(
           forUnknown: name, in: title)
           ?? suggestion(for: name, among: known)))
   }

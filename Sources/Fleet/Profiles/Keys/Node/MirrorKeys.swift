@@ -4,7 +4,7 @@ enum MirrorKeys {
     "the mirrors", keys: [main, security])
 
   static let main: Key<String> = .init(
-    "main", type: RepositoryKeys.url, summary: "Archive from which the node gets Debian's packages.",
+    "main", type: RepositoryKeys.url.grammar, summary: "Archive from which the node gets Debian's packages.",
     defaultDescription: "that of `--mirror`, else Debian's", example: "http://mirror.my.example/debian")
 
   static let security: Key<String> = .init(
@@ -18,5 +18,5 @@ enum MirrorKeys {
   private static let urlOrFalse: ScalarType = .init(
     "an http, https or file URL without a password, or false", pattern: "^((https?|file):[^@ ]+|false)$",
     aliases: Grammar.booleanSpellings.filter { $0.value == "false" }
-  ) { $0 == "false" || RepositoryKeys.url.accepts($0) }
+  ) { $0 == "false" || RepositoryKeys.url.grammar.accepts($0) }
 }

@@ -100,7 +100,7 @@ enum NodeKeys {
   )
 
   static let disk: Field = .init(
-    "disk", type: .either(.scalar(Grammar.relativePath), .variants([DiskSchema.disk, DiskSchema.ownFile])),
+    "disk", type: .either(.scalar(Grammar.relativePath), .variants([DiskKeys.schema, DiskoFileKeys.schema])),
     summary: "Disk layout, or a disko file of your own. Omit it if imagegen must not partition the disk.",
     effect: .partitioning,
     example:

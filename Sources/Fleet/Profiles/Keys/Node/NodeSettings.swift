@@ -26,9 +26,9 @@ struct NodeSettings {
       "set `nixos: null` if the node differs from its role")
     if let disk = tree["disk"], let layout = disk["layout"], disk["volumes"] == nil,
       layout.scalarText != DiskRequest.Layout.custom.rawValue,
-      let field = DiskSchema.disk.field(named: "volumes")
+      let field = DiskKeys.schema.field(named: "volumes")
     {
-      report.add(.missingKey(field, of: DiskSchema.disk, at: disk.span))
+      report.add(.missingKey(field, of: DiskKeys.schema, at: disk.span))
     }
     exclude(
       tree["disk"].flatMap { $0["file"] ?? ($0.scalarText == nil ? nil : $0) }, target?["distribution"],
