@@ -9,9 +9,9 @@ enum DiskIdentity {
 
   /// The `device` of a disk, or else the link that the installer of Debian makes for its serial number.
   static func device(of disk: YAMLNode) -> Sourced<TargetPath>? {
-    disk["device"] == nil
-      ? disk.sourced("serial") { TargetPath("/dev/disk/by-serial/" + $0) }
-      : disk.sourced("device", TargetPath.init)
+    guard !disk.contains(DiskKeys.device) else { return disk[DiskKeys.device] }
+    guard let serial = disk[DiskKeys.serial] else { return nil }
+    return TargetPath("/dev/disk/by-serial/" + serial.value).map { Sourced($0, serial.origin) }
   }
 
   /// disko opens a path, which nothing makes for a serial number.

@@ -113,9 +113,10 @@ public struct NodeResolution {
     }
     node.links = links()
     node.unmanagedAddresses = unmanagedAddresses()
-    node.disk = settings.disk(isOpen: context.awaitsHardware)
+    let diskDecoder = DiskDecoder(settings: tree, secrets: context.fleet.secrets)
+    node.disk = diskDecoder.decodeLayout(allowingUnknownHardware: context.awaitsHardware)
     node.disk?.isForNixOS = composed.isNixOS
-    node.ownDisks = settings.ownDisks
+    node.ownDisks = diskDecoder.decodeDiskoFile()
     if let file = node.ownDisks?.file, let text = include(file, as: "disko file") {
       let module = ownModule(file)
       node.ownDisks?.text = text
