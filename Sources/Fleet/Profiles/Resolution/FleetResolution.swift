@@ -164,13 +164,13 @@ public struct FleetResolution {
     _ template: ServiceTemplate, entry: NodeEntry, parameters: [Name: Sourced<String>],
     _ context: FleetContext
   ) -> (ports: [Port], posture: [PostureFact]) {
-    let evaluation = Evaluation(
+    var evaluation = Evaluation(
       context: context, entry: entry, role: "", service: template.fixed, parameters: parameters)
-    var resolution = ServiceResolution(template: template, secretsDirectory: .root, evaluation: evaluation)
-    let posture = resolution.posture()
-    let ports = resolution.ports()
-    report.merge(resolution.report)
-    return (ports, posture)
+    evaluation.declaredParameters = template.parameters
+    evaluation.evaluatePosture(in: template.tree)
+    let ports = PortResolution.resolvePorts(in: template.tree, using: &evaluation)
+    report.merge(evaluation.report)
+    return (ports, evaluation.postureFacts)
   }
 
   // MARK: Nodes

@@ -256,22 +256,19 @@ public struct NodeResolution {
     report.merge(unfit)
     guard !unfit.hasErrors else { return }
     checkPrograms(template.fixed.programs, on: node.target)
-    var resolution = ServiceResolution(
-      template: template, secretsDirectory: secretsDirectory,
-      evaluation: Evaluation(
-        context: context, entry: entry, role: node.clusterRole, service: template.fixed,
-        parameters: parameters.value ?? [:]))
-    resolution.evaluation.isNixOS = composed.isNixOS
-    resolution.evaluation.peerNetworks = peerNetworks
-    resolution.evaluation.draft = draft
-    let isOnly = context.fleet.authorities.count == 1
-    let nodeName = entry.name.value
+    var evaluation = Evaluation(
+      context: context, entry: entry, role: node.clusterRole, service: template.fixed,
+      parameters: parameters.value ?? [:])
+    evaluation.isNixOS = composed.isNixOS
+    evaluation.peerNetworks = peerNetworks
+    evaluation.draft = draft
     let names = certificateNames ?? alternativeNames(node)
     certificateNames = names
-    resolution.resolve(
-      nodeRequestName: { isOnly ? nodeName.description : "\(nodeName)-\($0)" },
-      altNames: names)
-    report.merge(resolution.report)
+    let resolution = ServiceResolution(
+      template: template, evaluation: evaluation, secretsDirectory: secretsDirectory,
+      certificateNames: CertificateNames(hostNames: names.names, addresses: names.addresses)
+    ).resolve()
+    report.merge(resolution.evaluation.report)
     let service = resolution.evaluation.service
     if composed.changes(name.value), let declared = context.templates[name.value] {
       report.merge(

@@ -1,7 +1,7 @@
 internal import Diagnostics
 internal import FleetModel
 
-/// The keys of a port in a service's `ports`. `ServiceResolution.resolvePorts` turns them into a `Port`.
+/// The keys of a port in a service's `ports`. `PortResolution` turns them into a `Port`.
 enum PortKeys {
   static let variants: [ObjectSchema] = [
     ObjectSchema("a TCP port", keys: [tcp, network, from, socket]),

@@ -2,144 +2,193 @@ internal import Diagnostics
 internal import FleetModel
 internal import YAMLSources
 
-/// From a service's `credentials` to the files that its node gets.
-extension ServiceResolution {
-  private typealias Entry = (name: Sourced<Name>, node: YAMLNode)
+/// The stage that turns a service's `credentials` into the files that its node gets, and the paths at which it reads them.
+struct CredentialResolution {
+  typealias Entry = (name: Sourced<Name>, node: YAMLNode)
 
-  mutating func credentials(
-    nodeRequestName: (Name) -> String, altNames: (names: [String], addresses: [IPAddress])
-  ) {
-    let (authorities, secrets) = (evaluation.context.fleet.authorities, evaluation.context.fleet.secrets)
-    for entry in template.credentials {
-      let (name, node) = entry
-      guard let source = node.sourced("certificate", Name.init) ?? node.sourced("secret", Name.init) else {
-        continue
-      }
-      let paths: Evaluation.CredentialPaths
-      if let secret = secrets[source.value], secret.kind.value == .givenCertificate {
-        paths = take(givenCertificate: secret, entry)
-      } else if node["certificate"] == nil, let secret = secrets[source.value] {
-        paths = take(secret, entry)
-      } else if node["certificate"] == nil {
-        unknownName(MeaningRules.unknownSecret, "secret", source, Array(secrets.keys))
-        // References to it are right: only what they lead to is not.
-        paths = Evaluation.CredentialPaths(secret: "")
-      } else if authorities[source.value] == nil {
-        let given = secrets.filter { $0.value.kind.value == .givenCertificate }.keys
-        unknownName(
-          MeaningRules.unknownAuthority, "certificate authority", source, Array(authorities.keys) + given)
-        paths = Evaluation.CredentialPaths(certificate: "", key: "", authority: "")
-      } else {
-        let usages = node.list("usage", CertificateUsage.init(rawValue:)).map(\.value)
-        var request = CertificateRequest(
-          authority: source.value, name: nodeRequestName(source.value),
-          usages: CertificateUsage.allCases.filter { usages.isEmpty || usages.contains($0) }.sorted {
-            $0.rawValue < $1.rawValue
-          },
-          names: altNames.names, addresses: altNames.addresses)
-        if node["localhost"]?.scalarText.flatMap(Grammar.truth) == true {
-          request.names = Set(request.names + ["localhost"]).sorted()
-          request.addresses = Set(request.addresses + [.v4(0x7f00_0001)]).sorted()
-        }
-        paths = take(request, entry, isOnlyAuthority: authorities.count == 1)
-      }
-      evaluation.credentialPaths[name.value] = paths
-      evaluation.service.secretReadings[name.value] = paths.delivered
-    }
-  }
-
-  private mutating func take(_ request: CertificateRequest, _ entry: Entry, isOnlyAuthority: Bool)
-    -> Evaluation.CredentialPaths
-  {
-    let own = entry.node["paths"]
-    if let own, own["authority"] == nil {
-      evaluation.add(
-        Diagnostic(
-          ProfileRules.missingKey, "a set of certificate paths needs authority", at: own.span,
-          help: "add `authority`: path of the CA certificate"))
-    }
-    let authority = isOnlyAuthority ? "ca.crt" : "\(request.authority)-ca.crt"
-    return Evaluation.CredentialPaths(
-      certificate: deliver(
-        .certificate(request), to: own?["certificate"], or: request.name + ".crt", entry, ".crt"),
-      key: deliver(.certificateKey(request), to: own?["key"], or: request.name + ".key", entry, ".key"),
-      authority: deliver(
-        .authorityCertificate(request.authority), to: own?["authority"], or: authority, entry, ".ca"))
-  }
-
-  private mutating func take(givenCertificate secret: SecretDeclaration, _ entry: Entry)
-    -> Evaluation.CredentialPaths
-  {
-    let (name, scope, own) = (secret.name.value, secret.scope.value, entry.node["paths"])
-    let helps = [
-      "usage": "remove it: the certificate's issuer decides that",
-      "localhost": "remove it: the certificate's issuer decides that",
-      "authority": "remove it: the chain is part of the certificate's file",
-      "path": "write {certificate: \(name), paths: {certificate: PATH, key: PATH}}",
-    ]
-    for key in entry.node.entries + (own?.entries ?? []) {
-      guard let help = helps[key.key] else { continue }
-      evaluation.add(
-        Diagnostic(
-          ProfileRules.contradiction, "\(key.key) does not work with the user-supplied certificate \(name)",
-          at: key.keySpan, help: help))
-    }
-    return Evaluation.CredentialPaths(
-      certificate: deliver(
-        .givenCertificate(name, scope), to: own?["certificate"], or: "given.\(name).crt", entry, ".crt"),
-      key: deliver(.givenKey(name, scope), to: own?["key"], or: "given.\(name).key", entry, ".key"),
-      declaration: secret)
-  }
-
-  private mutating func take(_ secret: SecretDeclaration, _ entry: Entry) -> Evaluation.CredentialPaths {
-    let (name, own) = (secret.name.value, entry.node["path"])
-    return Evaluation.CredentialPaths(
-      secret: deliver(.secret(name, secret.scope.value), to: own, or: "\(name)", entry, ""),
-      declaration: secret,
-      delivered: path(own, or: "\(name)")?.value)
-  }
-
+  private let serviceName: Name
+  private let unit: String
+  private let user: AccountName?
+  private let secretsDirectory: TargetPath
   /// Whether the service reads files of its own, and not systemd's copies. It has no unit, or a package's unit that may start
   /// as root, whose credentials its user could not read.
-  private var readsDirectly: Bool {
-    evaluation.service.user == nil ? evaluation.service.isFilesOnly : !evaluation.service.isGenerated
-  }
+  private let readsDirectly: Bool
+  private var resolved: ResolvedCredentials = .init()
 
-  private func path(_ own: YAMLNode?, or file: String) -> Sourced<TargetPath>? {
-    own?.sourced(TargetPath.init)
-      ?? secretsDirectory.appending(readsDirectly ? "\(evaluation.service.name.value).\(file)" : file).map {
-        Sourced($0, Origin.standard("secrets-directory"))
+  /// Returns the files and paths for the entries of `credentials`.
+  static func resolve(
+    _ entries: [Entry], for evaluation: Evaluation, secretsDirectory: TargetPath, names: CertificateNames
+  ) -> ResolvedCredentials {
+    guard !entries.isEmpty else { return ResolvedCredentials() }
+    var resolution = CredentialResolution(service: evaluation.service, secretsDirectory: secretsDirectory)
+    let (authorities, secrets) = (evaluation.context.fleet.authorities, evaluation.context.fleet.secrets)
+    for entry in entries {
+      let certificate = entry.node[CredentialKeys.certificate]
+      guard let source = certificate ?? entry.node[CredentialKeys.secret] else { continue }
+      if let secret = secrets[source.value], secret.kind.value == .givenCertificate {
+        resolution.addGivenCertificate(secret, as: entry)
+      } else if certificate == nil, let secret = secrets[source.value] {
+        resolution.addSecret(secret, as: entry)
+      } else if certificate == nil {
+        resolution.addUnknownSecret(source, as: entry, known: Array(secrets.keys))
+      } else if authorities[source.value] == nil {
+        let given = secrets.filter { $0.value.kind.value == .givenCertificate }.keys
+        resolution.addUnknownAuthority(source, as: entry, known: Array(authorities.keys) + given)
+      } else {
+        let (node, isOnlyAuthority) = (evaluation.entry.name.value, authorities.count == 1)
+        let request = makeRequest(
+          named: isOnlyAuthority ? node.description : "\(node)-\(source.value)", to: source.value,
+          from: entry.node,
+          names: names)
+        resolution.addCertificate(request, as: entry, isOnlyAuthority: isOnlyAuthority)
       }
+    }
+    return resolution.resolved
   }
 
-  /// Delivers a file and returns the path by which the service reads it: its own, or systemd's copy.
-  ///
-  /// - Parameter suffix: Follows the credential's name in that of systemd's copy.
-  private mutating func deliver(
-    _ reference: SecretReference, to own: YAMLNode?, or file: String, _ entry: Entry, _ suffix: String
-  ) -> String? {
-    guard let path = path(own, or: file) else { return nil }
-    let isDirect = own != nil || readsDirectly
-    deliver(reference, to: path, owner: isDirect ? evaluation.service.user ?? .root : .root)
-    if isDirect { return path.value.description }
-    let id = entry.name.map { $0.description + suffix }
-    evaluation.service.credentials.append(Credential(id: id, path: path.value))
-    return Credential.directory(of: evaluation.service.unit) + id.value
+  private init(service: Service, secretsDirectory: TargetPath) {
+    serviceName = service.name.value
+    unit = service.unit
+    user = service.user
+    readsDirectly = user == nil ? service.isFilesOnly : !service.isGenerated
+    self.secretsDirectory = secretsDirectory
   }
 
-  /// Delivers a file whose change restarts the service.
-  mutating func deliver(_ reference: SecretReference, to path: Sourced<TargetPath>, owner: AccountName) {
-    deliveries.append(
-      Delivery(
-        reference: reference, path: path, mode: FileMode(reference.isPrivate ? 0o600 : 0o644), owner: owner))
-    evaluation.service.secretPaths.append(path.value)
+  /// Returns the request for a certificate of the node, with the usages and names that the credential asks for.
+  private static func makeRequest(
+    named name: String, to authority: Name, from node: YAMLNode, names: CertificateNames
+  ) -> CertificateRequest {
+    let usages = node[CredentialKeys.usage].map(\.value)
+    var request = CertificateRequest(
+      authority: authority, name: name,
+      usages: CertificateUsage.allCases.filter(usages.contains).sorted { $0.rawValue < $1.rawValue },
+      names: names.hostNames, addresses: names.addresses)
+    if node[CredentialKeys.localhost].value {
+      request.names = Set(request.names + ["localhost"]).sorted()
+      request.addresses = Set(request.addresses + [.v4(0x7f00_0001)]).sorted()
+    }
+    return request
   }
 
-  private mutating func unknownName(_ rule: Rule, _ kind: String, _ name: Sourced<Name>, _ known: [Name]) {
+  /// Adds a certificate that one of the fleet's authorities issues, with its key and the authority's certificate.
+  private mutating func addCertificate(_ request: CertificateRequest, as entry: Entry, isOnlyAuthority: Bool)
+  {
+    let paths = entry.node[CredentialKeys.paths]
+    if let paths, !paths.contains(CertificatePathKeys.authority) {
+      resolved.report.add(
+        Diagnostic(
+          ProfileRules.missingKey, "a set of certificate paths needs authority", at: paths.span,
+          help: "add `authority`: path of the CA certificate"))
+    }
+    let authorityName = isOnlyAuthority ? "ca.crt" : "\(request.authority)-ca.crt"
+    let certificate = placeFile(
+      request.name + ".crt", at: paths?[CertificatePathKeys.certificate], for: entry, suffix: ".crt")
+    let key = placeFile(
+      request.name + ".key", at: paths?[CertificatePathKeys.key], for: entry, suffix: ".key")
+    let authority = placeFile(
+      authorityName, at: paths?[CertificatePathKeys.authority], for: entry, suffix: ".ca")
+    addDelivery(of: .certificate(request), to: certificate)
+    addDelivery(of: .certificateKey(request), to: key)
+    addDelivery(of: .authorityCertificate(request.authority), to: authority)
+    resolved.paths[entry.name.value] = .init(
+      certificate: certificate?.readPath, key: key?.readPath, authority: authority?.readPath)
+  }
+
+  /// Adds a certificate that the user supplies, with its key, and reports the keys that only suit an issued one.
+  private mutating func addGivenCertificate(_ secret: SecretDeclaration, as entry: Entry) {
+    let (name, scope, paths) = (secret.name.value, secret.scope.value, entry.node[CredentialKeys.paths])
+    let helpForKey = [
+      CredentialKeys.usage.name: "remove it: the certificate's issuer decides that",
+      CredentialKeys.localhost.name: "remove it: the certificate's issuer decides that",
+      CertificatePathKeys.authority.name: "remove it: the chain is part of the certificate's file",
+      CredentialKeys.path.name: "write {certificate: \(name), paths: {certificate: PATH, key: PATH}}",
+    ]
+    for written in entry.node.entries + (paths?.entries ?? []) {
+      guard let help = helpForKey[written.key] else { continue }
+      resolved.report.add(
+        Diagnostic(
+          ProfileRules.contradiction,
+          "\(written.key) does not work with the user-supplied certificate \(name)",
+          at: written.keySpan, help: help))
+    }
+    let certificate = placeFile(
+      "given.\(name).crt", at: paths?[CertificatePathKeys.certificate], for: entry, suffix: ".crt")
+    let key = placeFile("given.\(name).key", at: paths?[CertificatePathKeys.key], for: entry, suffix: ".key")
+    addDelivery(of: .givenCertificate(name, scope), to: certificate)
+    addDelivery(of: .givenKey(name, scope), to: key)
+    resolved.paths[entry.name.value] = .init(
+      certificate: certificate?.readPath, key: key?.readPath, declaration: secret)
+  }
+
+  /// Adds the file of a secret, such as a password.
+  private mutating func addSecret(_ secret: SecretDeclaration, as entry: Entry) {
+    let file = placeFile(
+      secret.name.value.description, at: entry.node[CredentialKeys.path], for: entry, suffix: "")
+    addDelivery(of: .secret(secret.name.value, secret.scope.value), to: file)
+    resolved.paths[entry.name.value] = .init(
+      secret: file?.readPath, declaration: secret, delivered: file?.path.value)
+  }
+
+  /// Reports a secret that the fleet lacks. The credential gets an empty path, so that references to it add no errors.
+  private mutating func addUnknownSecret(_ name: Sourced<Name>, as entry: Entry, known: [Name]) {
+    resolved.report.add(Self.makeError(MeaningRules.unknownSecret, kind: "secret", name: name, known: known))
+    resolved.paths[entry.name.value] = .init(secret: "")
+  }
+
+  /// Reports an authority that the fleet lacks. The credential gets empty paths, so that references to it add no errors.
+  private mutating func addUnknownAuthority(_ name: Sourced<Name>, as entry: Entry, known: [Name]) {
+    resolved.report.add(
+      Self.makeError(MeaningRules.unknownAuthority, kind: "certificate authority", name: name, known: known))
+    resolved.paths[entry.name.value] = .init(certificate: "", key: "", authority: "")
+  }
+
+  /// Returns the error for a name that fleet.yaml does not declare, with the nearest known one as a suggestion.
+  private static func makeError(_ rule: Rule, kind: String, name: Sourced<Name>, known: [Name]) -> Diagnostic
+  {
     let nearest = Suggestion.nearest(to: name.value.description, in: known.map(\.description).sorted())
-    evaluation.add(
-      Diagnostic(
-        rule, "no \(kind) named \(name.value)", at: name.span,
-        help: nearest.map { "did you mean \($0)?" } ?? "declare it in fleet.yaml"))
+    return Diagnostic(
+      rule, "no \(kind) named \(name.value)", at: name.span,
+      help: nearest.map { "did you mean \($0)?" } ?? "declare it in fleet.yaml")
+  }
+
+  /// Where one file of a credential is on the node.
+  private struct FilePlace {
+    /// The path to which the file is delivered.
+    let path: Sourced<TargetPath>
+    /// The path at which the service reads it: the same one, or that of systemd's copy.
+    let readPath: String
+    /// The name of systemd's copy, or `nil` if the service reads the file itself.
+    let systemdID: Sourced<String>?
+  }
+
+  /// Returns where a file goes: to the path that the profile gives, or else into the secrets directory as `fileName`.
+  ///
+  /// - Parameter suffix: What follows the credential's name in the name of systemd's copy.
+  private func placeFile(
+    _ fileName: String, at explicitPath: Sourced<TargetPath>?, for entry: Entry, suffix: String
+  ) -> FilePlace? {
+    let path =
+      explicitPath
+      ?? secretsDirectory.appending(readsDirectly ? "\(serviceName).\(fileName)" : fileName).map {
+        Sourced($0, .standard("secrets-directory"))
+      }
+    guard let path else { return nil }
+    if explicitPath != nil || readsDirectly {
+      return FilePlace(path: path, readPath: path.value.description, systemdID: nil)
+    }
+    let id = entry.name.map { $0.description + suffix }
+    return FilePlace(path: path, readPath: Credential.directory(of: unit) + id.value, systemdID: id)
+  }
+
+  /// Adds a file that the node must get. It belongs to the service's user if the service reads it itself, and else to root.
+  private mutating func addDelivery(of reference: SecretReference, to place: FilePlace?) {
+    guard let place else { return }
+    resolved.deliveries.append(
+      Delivery(
+        reference: reference, path: place.path, mode: FileMode(reference.isPrivate ? 0o600 : 0o644),
+        owner: place.systemdID == nil ? user ?? .root : .root))
+    if let id = place.systemdID {
+      resolved.systemdCredentials.append(Credential(id: id, path: place.path.value))
+    }
   }
 }

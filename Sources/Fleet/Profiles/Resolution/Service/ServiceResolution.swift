@@ -1,117 +1,102 @@
-internal import Bundles
 internal import Diagnostics
 internal import FleetModel
 internal import YAMLSources
 
-/// Makes the service that one node runs out of its template.
+/// Makes the service that one node runs from its template, by replacing the references in it.
+///
+/// Each stage returns a part of the service. It changes the `Evaluation` only by recording findings and the references that
+/// it has replaced. A reference can name only what an earlier stage has returned, so the order of the stages matters.
 struct ServiceResolution {
   let template: ServiceTemplate
-  /// Where secrets go unless the service says otherwise.
+  /// The node's evaluation of this service before any stage has run.
+  let evaluation: Evaluation
+  /// The directory to which secrets are delivered, unless the service names a path.
   let secretsDirectory: TargetPath
-  var evaluation: Evaluation
-  var deliveries: [Delivery] = []
-  var isTwin: Bool = false
-  /// The ports that the program is told of, in its command, its variables or its files.
-  private(set) var passedPorts: Set<Name> = []
+  let certificateNames: CertificateNames
 
-  init(template: ServiceTemplate, secretsDirectory: TargetPath, evaluation: Evaluation) {
-    self.template = template
-    self.secretsDirectory = secretsDirectory
-    self.evaluation = evaluation
-    self.evaluation.declaredParameters = template.parameters
+  /// Returns the resolved service, with its trial instance if it asks for one with `try-first`.
+  func resolve() -> ResolvedService {
+    var resolved = runStages(forTrialInstance: false)
+    let tryFirst = template.tree[ServiceKeys.tryFirst]
+    guard tryFirst.value else { return resolved }
+
+    let check = TrialInstanceCheck(resolved, tree: template.tree, requestedAt: tryFirst.span)
+    let errors = check.findErrors()
+    for finding in errors.isEmpty ? check.findWarnings() : errors { resolved.evaluation.add(finding) }
+    // The trial instance is the same service with other ports, so its findings would only repeat those above.
+    if errors.isEmpty {
+      resolved.evaluation.service.twin = Twin(runStages(forTrialInstance: true).evaluation.service)
+    }
+    return resolved
   }
 
-  var report: Report { evaluation.report }
+  /// Runs all stages in order, for the service itself or for its trial instance.
+  private func runStages(forTrialInstance isTrial: Bool) -> ResolvedService {
+    let tree = template.tree
+    var evaluation = evaluation
+    evaluation.declaredParameters = template.parameters
+    if isTrial { evaluation.service.unitName.value = Twin.unitName(of: template.fixed.name.value) }
 
-  /// What must be the same on all members. It may refer to parameters and ports.
-  mutating func posture() -> [PostureFact] {
-    for (name, node) in template.tree.named("posture") {
-      if let value = evaluation.text(node) { evaluation.posture[name.value.description] = value }
-    }
-    return evaluation.posture.map { PostureFact(key: $0.key, value: $0.value) }.sorted { $0.key < $1.key }
-  }
+    // 1. What other keys refer to.
+    let ports = PortResolution.resolvePorts(in: tree, using: &evaluation)
+    evaluation.service.ports = isTrial ? PortResolution.renumberForTrialInstance(ports) : ports
+    evaluation.service.ports = PortResolution.addSockets(in: tree, using: &evaluation)
+    evaluation.evaluatePosture(in: tree)
+    evaluation.service.posture = evaluation.postureFacts
+    let credentials = CredentialResolution.resolve(
+      template.credentials, for: evaluation, secretsDirectory: secretsDirectory, names: certificateNames)
+    evaluation.adopt(credentials)
 
-  /// Completes `evaluation.service`.
-  mutating func resolve(
-    nodeRequestName: (Name) -> String, altNames: (names: [String], addresses: [IPAddress])
-  ) {
-    let fresh: ServiceResolution = self
-    _ = ports()
-    sockets()
-    evaluation.service.posture = posture()
-    evaluation.namedPorts = []
-    evaluation.listenPorts = []
-    credentials(nodeRequestName: nodeRequestName, altNames: altNames)
-    files()
-    environment()
-    secretEnvironment()
-    checkRawCommands()
-    evaluation.service.command = command()
-    passedPorts = evaluation.namedPorts
-    for (index, port) in evaluation.service.ports.enumerated() {
-      evaluation.service.ports[index].hasListenReference = evaluation.listenPorts.contains(port.name.value)
-    }
+    // 2. What the program is told. The ports that these stages name are those that it knows about.
+    evaluation.forgetNamedPorts()
+    evaluation.service.files = FileResolution.placeFiles(of: template, using: &evaluation)
+    evaluation.service.files = FileResolution.fillFiles(of: template, using: &evaluation)
+    evaluation.service.environment = VariableResolution.resolveEnvironment(in: tree, using: &evaluation)
+    evaluation.service.environmentFile = VariableResolution.resolveEnvironmentFile(
+      in: tree, using: &evaluation)
+    let secrets = VariableResolution.resolveSecretEnvironment(
+      in: tree, secretsDirectory: secretsDirectory, using: &evaluation)
+    evaluation.service.secretEnvironment = secrets
+    if let secrets { evaluation.service.secretPaths.append(secrets.path.value) }
+    CommandResolution.checkRawCommandsForSecrets(in: tree, using: &evaluation)
+    evaluation.service.command = CommandResolution.resolveCommand(in: tree, using: &evaluation)
+    let passedPorts = evaluation.namedPorts
+    evaluation.markPortsWithListenReferences()
     evaluation.checkStatesOfInstances()
-    evaluation.service.validation = validation()
-    evaluation.service.reload = reload()
-    evaluation.service.health = health()
-    checkProbesOfSockets()
-    evaluation.service.start.attempts = attempts()
-    evaluation.service.start.failsFast = failsFast()
-    evaluation.service.join = join()
-    evaluation.service.setup = setup()
-    evaluation.service.tasks = tasks()
-    shipImage()
-    for directive in (template.tree["unit"]?.entries ?? []).flatMap(\.value.entries) {
-      for value in [directive.value] + directive.value.elements { evaluation.checkTypedReferences(in: value) }
-    }
-    evaluation.service.dependencies = template.fixed.dependencies.map { dependency in
-      var dependency = dependency
-      let other = dependency.service.value
-      dependency.isRemote =
-        dependency.strength == .requires && !evaluation.entry.services.contains(other)
-        && evaluation.context.runners[other]?.isEmpty == false
-      dependency.unit =
-        dependency.point == .joined
-        ? Service.joinUnit(of: other)
-        : evaluation.context.unitNames[other] ?? "\(other).service"
-      return dependency
-    }
-    guard !isTwin else { return }
-    evaluation.service.twin = twin(of: fresh) {
-      $0.resolve(nodeRequestName: nodeRequestName, altNames: altNames)
-    }
-  }
 
-  private mutating func command() -> [CommandWord] {
-    var words: [CommandWord] = []
-    let written = template.tree["command"]?.elements ?? []
-    evaluation.checkSecretPaths(inCommand: written)
-    for node in written where !refusesAsSecret(node) {
-      if let program = node["program"]?.sourced(Name.init),
-        evaluation.service.programs.contains(where: { $0.name.value == program.value })
-      {
-        words.append(CommandWord(Sourced(.program(program.value), node.origin)))
-      } else if let variable = node["env"]?.sourced(VariableName.init) {
-        checkVariable(variable)
-        words.append(CommandWord(Sourced(.variable(variable.value), node.origin)))
-      } else {
-        words += evaluation.arguments(node).map { CommandWord($0.map(CommandWord.Content.text)) }
-      }
-    }
-    return words
-  }
+    // 3. How the node checks, reloads and starts it.
+    evaluation.service.validation = CommandResolution.resolveValidation(in: tree, using: &evaluation)
+    evaluation.service.reload = CommandResolution.resolveReload(in: tree, using: &evaluation)
+    evaluation.service.health = HealthResolution.resolveHealth(in: tree, using: &evaluation)
+    HealthResolution.checkProbesOfSockets(using: &evaluation)
+    evaluation.service.start = StartResolution.addLimitsOfNewReleases(in: tree, for: evaluation)
 
-  private mutating func checkVariable(_ variable: Sourced<VariableName>) {
-    let service = evaluation.service
-    let own = service.plainVariables.map(\.name.value.description)
-    let word = variable.value.description
-    guard !own.contains(word), word != "INSTANCE", !UnitText.systemVariables.contains(word) else { return }
-    let nearest = Suggestion.nearest(to: word, in: own.sorted())
-    evaluation.add(
-      Diagnostic(
-        ProfileRules.unknownReference, "\(service.name.value) has no variable named \(word)",
-        at: variable.span,
-        help: nearest.map { "did you mean \($0)?" } ?? "set it in environment or environment-file"))
+    // 4. What runs beside it.
+    evaluation.service.join = StepResolution.resolveJoin(in: tree, using: &evaluation)
+    evaluation.service.setup = StepResolution.resolveSetup(in: tree, using: &evaluation)
+    let tasks = TaskResolution.resolveTasks(in: tree, secretsDirectory: secretsDirectory, using: &evaluation)
+    evaluation.service.tasks = tasks.tasks
+
+    // 5. The rest of its unit. A container's image is added only now, so that no reference can name it.
+    if let image = evaluation.service.container?.imageDirectory {
+      evaluation.service.directories.append(image)
+    }
+    CommandResolution.checkRawDirectivesForReferences(in: tree, using: &evaluation)
+    evaluation.service.dependencies = StartResolution.resolveDependencies(of: template, for: evaluation)
+
+    var deliveries = credentials.deliveries
+    if let secrets { deliveries.append(secrets.delivery) }
+    return ResolvedService(
+      evaluation: evaluation, deliveries: deliveries + tasks.deliveries, passedPorts: passedPorts)
+  }
+}
+
+extension Container {
+  /// The directory of the service in which a node gets the container's image.
+  fileprivate var imageDirectory: ServiceDirectory? {
+    Name("container").map { name in
+      ServiceDirectory(
+        name: Sourced(name, origin), path: Sourced(imagePath, origin), content: nil, build: step)
+    }
   }
 }

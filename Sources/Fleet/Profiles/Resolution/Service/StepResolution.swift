@@ -2,96 +2,120 @@ internal import Diagnostics
 internal import FleetModel
 internal import YAMLSources
 
-/// What health checks, first-boot steps and tasks have in common.
-extension ServiceResolution {
-  /// Where this node's service is bound to one of its addresses: nothing answers on the loopback interface then.
-  func address(ofPort name: String?) -> IPAddress? {
-    guard let port = evaluation.service.ports.first(where: { $0.name.value.description == name }),
-      let network = port.network?.value
-    else { return nil }
-    return evaluation.entry.addresses.first { $0.network == network }?.address.value
-  }
-
-  /// The same for a port in a network with `managed: false`, to which the node's own name need not lead.
-  private func unmanagedAddress(ofPort name: String?) -> IPAddress? {
-    guard let port = evaluation.service.ports.first(where: { $0.name.value.description == name }),
-      !port.isLoopback, let network = port.network?.value,
-      evaluation.context.fleet.networks[network]?.isManaged == false
-    else { return nil }
-    return address(ofPort: name)
-  }
-
-  /// The text of a key that takes references, which are held against its grammar once they are replaced.
-  mutating func value(_ key: String, of node: YAMLNode, as grammar: ScalarType) -> Sourced<String>? {
-    guard let value = node[key], let text = evaluation.text(value) else { return nil }
-    guard value.scalarText == nil, !grammar.accepts(text.value) else { return text }
-    evaluation.add(
-      Diagnostic(
-        ProfileRules.invalidValue, "\"\(text.value)\" is not \(grammar.expected)", at: value.span,
-        related: text.span.flatMap { $0 == value.span ? nil : [Label("the value comes from here", at: $0)] }
-          ?? [], help: "correct the value that the reference stands for, or refer to another"))
-    return nil
-  }
-
-  /// The node's own name stands for its address in a network, where a port for the node alone does not listen.
-  func ownHost(forPort name: String?) -> String {
-    if let address = unmanagedAddress(ofPort: name) { return address.bracketed }
-    if evaluation.service.existingUnit != nil {
-      if let address = address(ofPort: name) { return address.bracketed }
-      // NixOS's modules listen on the loopback interface until they are told otherwise.
-      let scopes = evaluation.service.ports.first { $0.name.value.description == name }?.scopes ?? []
-      if evaluation.context.fleet.hasOwnFlake || scopes.allSatisfy({ $0.value == .local }) {
-        return "localhost"
-      }
+/// The stages that resolve `join` and `setup`, the HTTP requests that a node makes at its first boot.
+enum StepResolution {
+  /// Returns the request with which the node joins its cluster, or `nil` if the service has none or it has an error.
+  static func resolveJoin(in tree: YAMLNode, using evaluation: inout Evaluation) -> JoinStep? {
+    guard let node = tree[ServiceKeys.join] else { return nil }
+    let service = evaluation.service.name.value
+    guard let group = evaluation.context.group(of: service) else {
+      evaluation.add(
+        Diagnostic(
+          MeaningRules.noGroup, "\(service) joins a cluster, but no group is declared for it", at: node.span,
+          help: "add one under groups in fleet.yaml"))
+      return nil
     }
-    let isLoopback = evaluation.service.ports.contains { $0.name.value.description == name && $0.isLoopback }
-    return isLoopback ? "localhost" : evaluation.context.fleet.fullName(of: evaluation.entry)
+    let (to, address) = (node[JoinKeys.to], node[JoinKeys.address])
+    guard let path = evaluation.text(of: JoinKeys.post, in: node), let json = node[JoinKeys.json],
+      let leaderPort = evaluation.requirePort(named: to.value, at: to.span ?? node.span),
+      let peerPort = evaluation.requirePort(named: address.value, at: address.span ?? node.span)
+    else { return nil }
+    checkThatNodeReachesLeader(
+      of: group, at: leaderPort, writtenAt: node[written: JoinKeys.to] ?? node, using: &evaluation)
+    let body = evaluation.content(json) ?? .table([], json.origin)
+    let ownAddress = evaluation.chooseOwnAddress(for: peerPort)
+    if ownAddress == nil {
+      _ = evaluation.unreachable(
+        "\(evaluation.lack(of: evaluation.entry)) for port \(address.value)", at: address.span ?? node.span)
+    }
+    var step = JoinStep(
+      moment: node[JoinKeys.when], path: path, leaderPort: leaderPort.number,
+      leaderURL: makeLeaderURL(of: group, port: leaderPort, in: tree, for: evaluation),
+      raftAddress: Sourced(
+        "\(ownAddress?.bracketed ?? "0.0.0.0"):\(peerPort.number.value)", peerPort.number.origin),
+      body: body, accepted: node[JoinKeys.ok], alreadyMember: node[JoinKeys.member],
+      retry: decodeRetryPolicy(ofStep: node),
+      healthTimeout: node[RequestKeys.healthTimeout], group: group.name.value)
+    step.leaderRecords = node[JoinKeys.leaderSrv]
+    step.form = decodeRequestForm(ofStep: node)
+    return step
   }
 
-  /// As the service's own health check asks the port; one that has no certificate at all cannot speak TLS.
-  func scheme(ofPort name: String) -> String {
-    let probes = ["live", "ready"].compactMap { template.tree["health"]?[$0] }
-    if probes.contains(where: { $0.text("https")?.value == name }) { return "https" }
-    if probes.contains(where: { $0.text("http")?.value == name }) { return "http" }
+  /// Returns the request that sets up a new cluster, or `nil` if the service has none or it has an error.
+  static func resolveSetup(in tree: YAMLNode, using evaluation: inout Evaluation) -> SetupStep? {
+    guard let node = tree[ServiceKeys.setup] else { return nil }
+    let portName = node[SetupKeys.port]
+    guard let path = evaluation.text(of: SetupKeys.post, in: node), let json = node[SetupKeys.json],
+      let port = evaluation.requirePortNumber(named: portName, in: node)
+    else { return nil }
+    var step = SetupStep(
+      port: port, path: path, body: evaluation.content(json) ?? .table([], json.origin),
+      accepted: node[SetupKeys.ok],
+      alreadyDone: node[SetupKeys.done], retry: decodeRetryPolicy(ofStep: node),
+      healthTimeout: node[RequestKeys.healthTimeout])
+    let scheme = chooseScheme(forPort: portName.value, in: tree, for: evaluation)
+    step.server = "\(scheme)://\(evaluation.ownHost(forPort: portName.value)):\(port.value)"
+    step.form = decodeRequestForm(ofStep: node)
+    return step
+  }
+
+  /// Returns how a step's request differs from a plain POST: another method, or headers.
+  private static func decodeRequestForm(ofStep node: YAMLNode) -> RequestForm {
+    let method = node[RequestKeys.method]
+    let headers = (node[RequestKeys.headers]?.entries ?? []).compactMap { entry in
+      entry.value.sourcedText.map { (name: entry.key, value: $0) }
+    }
+    return RequestForm(
+      method: method.value == .post ? nil : method, headers: headers.sorted { $0.name < $1.name })
+  }
+
+  /// Returns how often a step is tried, and the first and the longest pause between its attempts.
+  private static func decodeRetryPolicy(ofStep node: YAMLNode) -> RetryPolicy {
+    let retry = node.section(RequestKeys.retry)
+    // Merging with `backoff-` can leave fewer than two pauses.
+    let written = retry[RetryKeys.backoff]
+    let pauses = written + RetryKeys.backoff.defaultValues.dropFirst(written.count)
+    return RetryPolicy(attempts: retry[RetryKeys.attempts], firstDelay: pauses[0], longestDelay: pauses[1])
+  }
+
+  /// Reports a node that has no network in common with its leader, or that the leader's port does not admit.
+  private static func checkThatNodeReachesLeader(
+    of group: QuorumGroup, at port: Port, writtenAt node: YAMLNode, using evaluation: inout Evaluation
+  ) {
+    guard let leader = evaluation.context.entry(group.leader.value),
+      leader.name.value != evaluation.entry.name.value,
+      !evaluation.context.incomplete.contains(leader.name.value)
+    else { return }
+    if evaluation.commonNetwork(with: leader, wanted: port.network?.value) == nil {
+      let cause = port.network.map { "are not both in network \($0.value)" } ?? "have no common network"
+      _ = evaluation.unreachable(
+        "\(evaluation.entry.name.value) and its leader \(leader.name.value) \(cause)", at: node.span)
+    } else {
+      let network = evaluation.requiredNetwork(for: port, on: leader)?.value
+      _ = evaluation.isOpen(port, of: group.service.value, to: leader, over: network, at: node)
+    }
+  }
+
+  /// Returns the URL of a port on the group's leader, which may have overridden the port's number.
+  private static func makeLeaderURL(
+    of group: QuorumGroup, port: Port, in tree: YAMLNode, for evaluation: Evaluation
+  ) -> Sourced<String> {
+    let leader = evaluation.context.entry(group.leader.value)
+    let host = leader.map { evaluation.context.fleet.fullName(of: $0) } ?? group.leader.value.description
+    let number = (leader?.portOverrides[group.service.value]?[port.name.value] ?? port).number.value
+    let scheme = chooseScheme(forPort: port.name.value, in: tree, for: evaluation)
+    return Sourced("\(scheme)://\(host):\(number)", group.leader.origin)
+  }
+
+  /// Returns `https` or `http`, as the service's probes ask the port. Otherwise, any sign of TLS in the service means `https`.
+  private static func chooseScheme(forPort name: Name, in tree: YAMLNode, for evaluation: Evaluation)
+    -> String
+  {
+    let health = tree.section(ServiceKeys.health)
+    let probes = [health[HealthKeys.live], health[HealthKeys.ready]].compactMap(\.self)
+    if probes.contains(where: { $0[ProbeKeys.https]?.value == name }) { return "https" }
+    if probes.contains(where: { $0[ProbeKeys.http]?.value == name }) { return "http" }
     let hasCertificate = evaluation.credentialPaths.values.contains { $0.certificate != nil }
-    return hasCertificate || probes.contains { $0["https"] != nil } ? "https" : "http"
-  }
-
-  /// The number of the port a key names.
-  mutating func port(_ node: YAMLNode, _ key: String, default standard: String? = nil) -> Sourced<
-    PortNumber
-  >? {
-    let word = node.text(key) ?? standard.map { Sourced($0, .standard("step.\(key)")) }
-    guard let word, let port = port(named: word.value, at: word.span ?? node.span) else { return nil }
-    return Sourced(port.number.value, word.origin)
-  }
-
-  /// Returns the service's port of that name. If there is none, or it is a range, it reports an error at `span`.
-  mutating func port(named name: String, at span: Span) -> Port? {
-    let ports = evaluation.service.ports
-    if let port = ports.first(where: { $0.name.value.description == name }) {
-      return evaluation.requireSingleNumber(of: port, for: "a probe or a step", at: span) ? port : nil
-    }
-    let knownNames = ports.map(\.name.value.description)
-    evaluation.add(
-      Diagnostic(
-        ProfileRules.unknownReference, "\(evaluation.service.name.value) has no port named \(name)",
-        at: span, help: Evaluation.suggestion(for: name, among: knownNames, declaredUnder: "ports")))
-    return nil
-  }
-
-  func leaderURL(of group: QuorumGroup, port: Port) -> Sourced<String> {
-    let context = evaluation.context
-    let leader = context.entry(group.leader.value)
-    let number =
-      (leader?.portOverrides[group.service.value]?[port.name.value] ?? port).number.value
-    return Sourced(
-      "\(scheme(ofPort: port.name.value.description))://\(leader.map(context.fleet.fullName) ?? group.leader.value.description):\(number)",
-      group.leader.origin)
-  }
-
-  func statuses(_ node: YAMLNode, _ key: String, _ standard: [Int]) -> [Sourced<Int>] {
-    let given = node.list(key, Grammar.decimal)
-    return given.isEmpty ? standard.map { Sourced($0, .standard("step.\(key)")) } : given
+    return hasCertificate || probes.contains { $0.contains(ProbeKeys.https) } ? "https" : "http"
   }
 }

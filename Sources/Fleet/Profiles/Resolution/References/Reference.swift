@@ -14,7 +14,8 @@ enum Reference {
       return false
     }
     // A table of a program that has both keys is none.
-    if leading.key == "address", let form = entries.first(where: { $0.key == "as" })?.value.scalarText,
+    if leading.key == ReferenceKeys.address.name,
+      let form = entries.first(where: { $0.key == ReferenceKeys.addressFormat.name })?.value.scalarText,
       !form.utf8.contains(UInt8(ascii: "{"))
     {
       return false
@@ -32,7 +33,7 @@ enum Reference {
 
   /// The entry that tells which reference it is: `each` and `leader` before `port`, which they have too.
   static func leadingEntry(_ entries: [YAMLEntry]) -> YAMLEntry? {
-    entries.first { $0.key == "each" || $0.key == "leader" }
+    entries.first { $0.key == ReferenceKeys.each.name || $0.key == ReferenceKeys.leader.name }
       ?? entries.first { ReferenceKeys.leadingKeys.contains($0.key) }
   }
 

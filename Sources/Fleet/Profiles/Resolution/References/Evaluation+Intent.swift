@@ -15,10 +15,10 @@ extension Evaluation {
   mutating func checkSecretPath(_ node: YAMLNode, named name: String, _ kind: NameKind) {
     for element in node.elements { checkSecretPath(element, named: name, kind) }
     guard let (key, credential) = secretReference(node),
-      node.sourced("as-path", Grammar.truth)?.value != true,
-      SecretName(name).refusesPath(ofPrivateKey: key == "key", isOption: kind == .option)
+      node[ReferenceKeys.asPath]?.value != true,
+      SecretName(name).refusesPath(ofPrivateKey: key == .key, isOption: kind == .option)
     else { return }
-    let hasValue = key == "secret" && credentialPaths[credential]?.declaration?.kind.value != .key32
+    let hasValue = key == .secret && credentialPaths[credential]?.declaration?.kind.value != .key32
     let first =
       switch kind {
       case .variable where hasValue:
@@ -39,7 +39,7 @@ extension Evaluation {
       Diagnostic(
         IntentRules.pathAsSecret, "\(name) would get the path of the secret's file, not the secret",
         at: node.span,
-        help: "\(first); if \(name) does take a path, write {\(key): \(credential), as-path: true}",
+        help: "\(first); if \(name) does take a path, write {\(key.rawValue): \(credential), as-path: true}",
         severity: isNew ? .warning : compatibility.severity(of: IntentRules.pathAsSecret)))
   }
 
@@ -75,15 +75,16 @@ extension Evaluation {
   }
 
   /// `secret: NAME` or `key: NAME`, if the value is the path of one: by a reference, or typed out.
-  private func secretReference(_ node: YAMLNode) -> (key: String, credential: Name)? {
+  private func secretReference(_ node: YAMLNode) -> (key: ReferenceKind, credential: Name)? {
     guard !credentialPaths.isEmpty, node.scalarText?.hasPrefix("/") ?? Reference.isReference(node.entries)
     else { return nil }
-    return credentialPaths.compactMap { name, paths -> (key: String, credential: Name)? in
-      let key = paths.secret == nil ? "key" : "secret"
+    return credentialPaths.compactMap { name, paths -> (key: ReferenceKind, credential: Name)? in
+      let key: ReferenceKind = paths.secret == nil ? .key : .secret
       let isMeant =
-        node.scalarText.map { $0 == paths.secret ?? paths.key } ?? (node[key]?.scalarText == name.description)
+        node.scalarText.map { $0 == paths.secret ?? paths.key }
+        ?? (node.member(named: key.rawValue)?.scalarText == name.description)
       return isMeant ? (key, name) : nil
-    }.min { $0 < $1 }
+    }.min { ($0.key.rawValue, $0.credential) < ($1.key.rawValue, $1.credential) }
   }
 
   // MARK: References inside a text
@@ -94,7 +95,7 @@ extension Evaluation {
     guard let text = node.scalarText else { return }
     for typed in Reference.typed(in: text) where knows(typed.key, typed.word, at: node.span) {
       // Unlike other braces, these would become a password that anyone can guess.
-      if typed.key == "secret-value" {
+      if typed.key == ReferenceKeys.secretValue.name {
         add(
           Diagnostic(
             SecretValueRules.misplaced, "{secret-value: \(typed.word)} is not replaced inside a text",
@@ -103,7 +104,7 @@ extension Evaluation {
               "set a variable to {secret-value: \(typed.word), as: \"…{value}…\"}, without quotes around it"))
         continue
       }
-      let isOfPort = ["port", "listen", "address"].contains(typed.key)
+      let isOfPort = [.port, .listen, .address].contains(ReferenceKind(rawValue: typed.key))
       add(
         Diagnostic(
           IntentRules.referenceInText, "{\(typed.key): \(typed.word)} is not replaced inside a text",
@@ -121,13 +122,14 @@ extension Evaluation {
       case .scalar(let grammar) = field.type,
       grammar.accepts(word)
     else { return false }
-    switch key {
-    case "each": return Name(word).flatMap { context.templates[$0] } != nil
-    case "leader": return Name(word).flatMap { context.fleet.groups[$0] } != nil
-    case "secret-value": return true
-    case "env":
+    switch ReferenceKind(rawValue: key) {
+    case .each: return Name(word).flatMap { context.templates[$0] } != nil
+    case .leader: return Name(word).flatMap { context.fleet.groups[$0] } != nil
+    case .secretValue: return true
+    case .env:
       let tree = context.templates[service.name.value]?.tree
-      return tree?["environment"]?[word] != nil || tree?["environment-file"]?["entries"]?[word] != nil
+      return tree?[ServiceKeys.environment]?.member(named: word) != nil
+        || tree?[ServiceKeys.environmentFile]?[EnvironmentFileKeys.entries]?.member(named: word) != nil
     default:
       let value = YAMLNode(content: .scalar(word, isPlain: true), span: span)
       var trial = self

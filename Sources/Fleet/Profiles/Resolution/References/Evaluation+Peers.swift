@@ -9,22 +9,26 @@ extension Evaluation {
     guard let name = Name(word), context.templates[name] != nil else {
       add(
         Diagnostic(
-          MeaningRules.unknownService, "no service named \(word)", at: node["each"]?.span,
+          MeaningRules.unknownService, "no service named \(word)",
+          at: node[written: ReferenceKeys.each]?.span,
           help: Suggestion.nearest(to: word, in: context.templates.keys.map(\.description).sorted()).map {
             "did you mean \($0)?"
           }))
       return nil
     }
-    guard let form = node.text("as"), let portNode = node["port"], let portName = portNode.sourced(Name.init)
+    guard let form = node[ReferenceKeys.eachFormat], let portNode = node[written: ReferenceKeys.eachPort],
+      let portName = portNode.value(as: ReferenceKeys.eachPort.grammar)
     else { return nil }
-    let network = node["over"].flatMap { text($0) }.flatMap { over in
+    let network = node[written: ReferenceKeys.over].flatMap { text($0) }.flatMap { over in
       Name(over.value).map { Sourced($0, over.origin) }
     }
-    let isOthersOnly = node["except"]?.scalarText == "self"
+    let isOthersOnly = node[ReferenceKeys.except]?.value == "self"
     var values: [ConfigurationValue] = []
     // One of two may be the node itself.
     var peers = peers(of: name, limit: context.abridgesFiles && fileSecrets != nil ? 2 : .max)
-    if node["include"]?.scalarText == "self", !peers.contains(where: { $0.name.value == entry.name.value }) {
+    if node[ReferenceKeys.include]?.value == "self",
+      !peers.contains(where: { $0.name.value == entry.name.value })
+    {
       peers.append(entry)
     }
     for peer in peers where !(isOthersOnly && peer.name.value == entry.name.value) {
@@ -38,7 +42,7 @@ extension Evaluation {
         service.localPeers.append(text)
       }
     }
-    guard let separator = node.text("join") else { return .list(values, node.origin) }
+    guard let separator = node[ReferenceKeys.join] else { return .list(values, node.origin) }
     let texts = values.compactMap { if case .text(let text) = $0 { text.value } else { nil } }
     return .text(Sourced(texts.joined(separator: separator.value), node.origin))
   }
@@ -46,13 +50,14 @@ extension Evaluation {
   /// `{leader: GROUP, port: PORT}`.
   mutating func leader(_ node: YAMLNode, group word: String) -> ConfigurationValue? {
     guard let name = Name(word), let group = context.fleet.groups[name] else {
-      unknownGroup(word, at: node["leader"]?.span)
+      unknownGroup(word, at: node[written: ReferenceKeys.leader]?.span)
       return nil
     }
-    guard let portNode = node["port"], let port = portNode.sourced(Name.init),
+    guard let portNode = node[written: ReferenceKeys.leaderPort], let port = node[ReferenceKeys.leaderPort],
       let leader = context.entry(group.leader.value)
     else { return nil }
-    let form = node.text("as") ?? Sourced("{fqdn}:{port}", .standard("leader.as"))
+    let form =
+      node[ReferenceKeys.leaderFormat] ?? Sourced(ReferenceKeys.defaultLeaderFormat, .standard("leader.as"))
     guard
       let words = words(
         for: leader, service: group.service.value, port: port, portNode: portNode, network: nil, form: form),

@@ -28,16 +28,16 @@ struct FileFilling {
     -> ConfigurationFile.Content
   {
     guard case .text(let text) = content else {
-      for entry in file.entries where ["fill", "keep"].contains(entry.key) {
+      for entry in file.entries where entry.key == FileKeys.fill.name || entry.key == FileKeys.keep.name {
         evaluation.add(
           Diagnostic(
             ProfileRules.contradiction, "\(entry.key) only works with text or source", at: entry.keySpan,
-            help: entry.key == "fill"
+            help: entry.key == FileKeys.fill.name
               ? "write the references in place of the values" : "write the file as `text`"))
       }
       return content
     }
-    guard let entries = file["fill"]?.entries, !entries.isEmpty else { return content }
+    guard let entries = file[FileKeys.fill]?.entries, !entries.isEmpty else { return content }
     var filling: FileFilling = FileFilling()
     for entry in entries.sorted(by: { $0.key.utf8.count > $1.key.utf8.count }) {
       evaluation.checkSecretPath(filling: entry, into: text.value)

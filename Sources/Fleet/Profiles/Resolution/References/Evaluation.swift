@@ -80,6 +80,24 @@ struct Evaluation {
     }
   }
 
+  /// Returns the text of a key that accepts a reference, or `nil` if the key is unset or has an error.
+  mutating func text(of key: some ScalarKeyDeclaration, in mapping: YAMLNode) -> Sourced<String>? {
+    mapping[written: key].flatMap { text($0, checkedAgainst: key.grammar.scalarType) }
+  }
+
+  /// Returns the text of a scalar or a reference. Validation cannot see a reference's value, so that is checked here.
+  mutating func text(_ node: YAMLNode, checkedAgainst grammar: ScalarType) -> Sourced<String>? {
+    guard let text = text(node) else { return nil }
+    guard node.scalarText == nil, !grammar.accepts(text.value) else { return text }
+    add(
+      Diagnostic(
+        ProfileRules.invalidValue, "\"\(text.value)\" is not \(grammar.expected)", at: node.span,
+        related: text.span.flatMap { $0 == node.span ? nil : [Label("the value comes from here", at: $0)] }
+          ?? [],
+        help: "correct the value that the reference stands for, or refer to another"))
+    return nil
+  }
+
   /// The content of a configuration file: plain numbers and truths keep their type.
   mutating func content(_ node: YAMLNode) -> ConfigurationValue? {
     switch node.content {
@@ -104,7 +122,7 @@ struct Evaluation {
     case .mapping(let entries):
       if Reference.isReference(entries), !isQuotedContent(node, entries) {
         let value = reference(node, entries)
-        if let value, let name = node["parameter"]?.scalarText {
+        if let value, let name = node[written: ReferenceKeys.parameter]?.scalarText {
           checkType(of: value, parameter: name, at: node.span)
         }
         return value
@@ -131,7 +149,10 @@ struct Evaluation {
 
   /// A table with a form for `as` was meant as a reference, and one wrong key keeps it from being one.
   private mutating func reportNearReference(_ entries: [YAMLEntry]) {
-    guard entries.contains(where: { $0.key == "as" && $0.value.scalarText?.contains("{") == true }),
+    guard
+      entries.contains(where: {
+        $0.key == ReferenceKeys.eachFormat.name && $0.value.scalarText?.contains("{") == true
+      }),
       let leading = Reference.leadingEntry(entries),
       let schema = ReferenceKeys.variant(startedBy: leading.key),
       let other = entries.first(where: { schema.field(named: $0.key) == nil })
@@ -146,7 +167,9 @@ struct Evaluation {
 
   /// The arguments that an item of a command stands for. A list of options gives one for each.
   mutating func arguments(_ node: YAMLNode) -> [Sourced<String>] {
-    guard node["each"] != nil, node["join"] == nil, node["as"]?.scalarText?.hasPrefix("-") == true else {
+    guard node.contains(ReferenceKeys.each), !node.contains(ReferenceKeys.join),
+      node[ReferenceKeys.eachFormat]?.value.hasPrefix("-") == true
+    else {
       return text(node).map { [$0] } ?? []
     }
     guard case .list(let items, _)? = reference(node, node.entries) else { return [] }
@@ -159,34 +182,36 @@ struct Evaluation {
   }
 
   private mutating func reference(_ node: YAMLNode, _ entries: [YAMLEntry]) -> ConfigurationValue? {
-    guard let leading = Reference.leadingEntry(entries), let word = leading.value.scalarText else {
+    guard let leading = Reference.leadingEntry(entries), let kind = ReferenceKind(rawValue: leading.key),
+      let word = leading.value.scalarText
+    else {
       return nil
     }
     let text = { (value: String?) -> ConfigurationValue? in value.map { .text(Sourced($0, node.origin)) } }
-    switch leading.key {
-    case "each": return iteration(node, service: word)
-    case "leader": return leader(node, group: word)
-    case "node" where word == "bootstrap":
+    switch kind {
+    case .each: return iteration(node, service: word)
+    case .leader: return leader(node, group: word)
+    case .node where word == "bootstrap":
       return .boolean(Sourced(context.fleet.mode(of: entry).value == .bootstrap, node.origin))
-    case "node" where word == "cluster-state":
+    case .node where word == "cluster-state":
       let isNew = context.fleet.mode(of: entry).value == .bootstrap
       return .text(Sourced(isNew ? "new" : "existing", node.origin))
-    case "node" where word == "data-directories": return text(dataDirectories(at: node.span))
-    case "node": return text(fact(word))
-    case "parameter": return parameter(leading, word)
-    case "posture":
+    case .node where word == "data-directories": return text(dataDirectories(at: node.span))
+    case .node: return text(fact(word))
+    case .parameter: return parameter(leading, word)
+    case .posture:
       guard let fact = posture[word] else {
         return unknown(leading, "posture", word, Array(posture.keys), declaredUnder: "posture")
       }
       return text(fact.value)
-    case "program":
+    case .program:
       let program = service.programs.first { $0.name.value.description == word }
       guard let program else {
         let names = service.programs.map(\.name.value.description)
         return unknown(leading, "program", word, names, declaredUnder: "program")
       }
       return text(isNixOS ? program.pathOnNixOS : program.path.value.description)
-    case "file":
+    case .file:
       if word == "environment", let file = service.environmentFile {
         return text(file.path.value.description)
       }
@@ -198,7 +223,7 @@ struct Evaluation {
         return unknown(leading, "file", word, names.map(\.value.description), declaredUnder: "files")
       }
       return text(path.value.description)
-    case "state":
+    case .state:
       let state = service.state.first { $0.name.value.description == word }
       guard let state else {
         let names = service.state.map(\.name.value.description)
@@ -206,24 +231,23 @@ struct Evaluation {
       }
       namedStates.append(node.span)
       return text(path(state.seenPath, in: node))
-    case "env":
+    case .env:
       report.add(
         Diagnostic(
           ProfileRules.unknownReference, "{env: \(word)} only works in the service's command",
           at: leading.value.span,
           help: "write the value itself: systemd expands variables only in commands"))
       return nil
-    case "secret", "certificate", "key", "authority": return credential(leading, word)
-    case "secret-value": return secretValue(node, word)
-    case "address" where node["as"] != nil: return ownAddress(node, word)
-    case "port", "listen", "address": return endpoint(leading, word, node.origin)
-    default: return nil
+    case .secret, .certificate, .key, .authority: return credential(leading, word, kind: kind)
+    case .secretValue: return secretValue(node, word)
+    case .address where node.contains(ReferenceKeys.addressFormat): return ownAddress(node, word)
+    case .port, .listen, .address: return endpoint(leading, word, kind: kind, origin: node.origin)
     }
   }
 
   /// A path, in the form that `as` gives it.
   private mutating func path(_ path: String, in node: YAMLNode) -> String {
-    guard let form = node["as"] else { return path }
+    guard let form = node[written: ReferenceKeys.stateFormat] else { return path }
     checkTypedReferences(in: form)
     return (form.scalarText ?? "").replacing("{path}", with: path)
   }
@@ -263,13 +287,15 @@ struct Evaluation {
     }
   }
 
-  private mutating func credential(_ leading: YAMLEntry, _ word: String) -> ConfigurationValue? {
+  private mutating func credential(_ leading: YAMLEntry, _ word: String, kind: ReferenceKind)
+    -> ConfigurationValue?
+  {
     let paths = Name(word).flatMap { credentialPaths[$0] }
     let path =
-      switch leading.key {
-      case "secret": paths?.secret
-      case "certificate": paths?.certificate
-      case "key": paths?.key
+      switch kind {
+      case .secret: paths?.secret
+      case .certificate: paths?.certificate
+      case .key: paths?.key
       default: paths?.authority
       }
     if path == nil, paths?.declaration?.kind.value == .givenCertificate {
@@ -289,12 +315,11 @@ struct Evaluation {
     return .text(Sourced(path, leading.value.origin))
   }
 
-  private mutating func endpoint(_ leading: YAMLEntry, _ word: String, _ origin: Origin)
+  private mutating func endpoint(_ leading: YAMLEntry, _ word: String, kind: ReferenceKind, origin: Origin)
     -> ConfigurationValue?
   {
     let port = service.ports.first { $0.name.value.description == word }
-    if leading.key == "address", port == nil, let network = Name(word), context.fleet.networks[network] != nil
-    {
+    if kind == .address, port == nil, let network = Name(word), context.fleet.networks[network] != nil {
       guard let address = entry.address(in: network) else {
         return unreachable(
           "\(lack(of: entry)) in network \(word)", at: leading.value.span,
@@ -308,10 +333,10 @@ struct Evaluation {
     }
     guard requireSingleNumber(of: port, for: "a reference", at: leading.value.span) else { return nil }
     namedPorts.insert(port.name.value)
-    if leading.key == "listen" { listenPorts.insert(port.name.value) }
-    if leading.key == "port" { return .integer(Sourced(Int(port.number.value.value), origin)) }
+    if kind == .listen { listenPorts.insert(port.name.value) }
+    if kind == .port { return .integer(Sourced(Int(port.number.value.value), origin)) }
     if port.isLoopback { return .text(Sourced("127.0.0.1:\(port.number.value)", origin)) }
-    if leading.key == "listen", let wildcard = wildcard(for: port) {
+    if kind == .listen, let wildcard = wildcard(for: port) {
       if wildcard == "[::]", port.network == nil, entry.automatic.isEmpty {
         noteChangedMeaning(
           "{listen: \(word)} is [::] on a node with IPv6", formerly: "wrote 0.0.0.0", at: leading.value.span,
@@ -375,14 +400,16 @@ struct Evaluation {
 
   /// `{address: PORT, as: FORM}`: a text with this node's names and address in it.
   private mutating func ownAddress(_ node: YAMLNode, _ word: String) -> ConfigurationValue? {
-    guard let place = node["address"], let form = node.text("as") else { return nil }
-    checkTypedReferences(in: node["as"] ?? place)
+    guard let place = node[written: ReferenceKeys.address], let form = node[ReferenceKeys.addressFormat]
+    else { return nil }
+    checkTypedReferences(in: node[written: ReferenceKeys.addressFormat] ?? place)
     let port = service.ports.first { $0.name.value.description == word }
     let network = Name(word).flatMap { context.fleet.networks[$0]?.name.value }
     if port == nil, network == nil {
       let known = service.ports.map(\.name.value.description) + context.fleet.networks.keys.map(\.description)
       return unknown(
-        YAMLEntry(key: "address", keySpan: place.span, value: place), "port or network", word, known,
+        YAMLEntry(key: ReferenceKeys.address.name, keySpan: place.span, value: place), "port or network",
+        word, known,
         declaredUnder: "ports")
     }
     var words = names(of: entry)
