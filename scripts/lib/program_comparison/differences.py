@@ -11,6 +11,7 @@ SHOWN_COLUMNS = 240
 # Each mask has a pattern of command lines, a pattern of streams and paths, and the pattern of what to hide there.
 MASKS = [
     (r"--version", r"standard output", rb" \(commit [^)]*\)|This build is not optimised.*\n"),
+    (r"", r"", rb"(?<=/tmp/)(imagegen[a-z-]*)[-.][A-Za-z0-9]{6}\b"),
 ]
 
 

@@ -37,7 +37,7 @@ def list_tree(directory: pathlib.Path) -> dict[str, os.stat_result]:
     pending = [""]
     while pending:
         prefix = pending.pop()
-        for child in os.scandir(directory / prefix):
+        for child in os.scandir(f"{directory}/{prefix}"):
             found[prefix + child.name] = child.stat(follow_symlinks=False)
             if child.is_dir(follow_symlinks=False):
                 pending.append(f"{prefix}{child.name}/")

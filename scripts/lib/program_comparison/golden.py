@@ -10,6 +10,8 @@ from .scenario import Baseline, Scenario
 
 GOLDEN_TESTS = REPOSITORY / "Tests/GoldenTests"
 FLEET = "work/profiles/lab"
+# As in GoldenCase.swift, commits are dated in the year 2096.
+GIT = "GIT_AUTHOR_DATE='@4000000000 +0000' GIT_COMMITTER_DATE='@4000000000 +0000' git -C profiles/lab"
 LINES = [f"imagegen check --profiles profiles/lab --format {name}" for name in ("text", "json")]
 
 
@@ -19,7 +21,7 @@ def make_scenarios(_: Baseline) -> Iterator[Scenario]:
     for case in sorted((GOLDEN_TESTS / "Cases").iterdir()):
         changes = read_inputs(case / "profiles", FLEET) if (case / "profiles").exists() else {}
         git_lines = (case / "git").read_text().splitlines() if (case / "git").exists() else []
-        yield Scenario(case.name, LINES, overlay(base, changes), [f"git -C profiles/lab {line}" for line in git_lines])
+        yield Scenario(case.name, LINES, overlay(base, changes), [f"{GIT} {line}" for line in git_lines])
     for table in sorted((GOLDEN_TESTS / "Refused").glob("*.cases")):
         for text in re.split(r"(?m)^case ", table.read_text())[1:]:
             profiles = re.findall(r"(?m)^profile (.*)\n((?:  .*\n)*)", text)

@@ -2,7 +2,6 @@
 
 import json
 import re
-from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 from .scenario import Baseline
@@ -20,6 +19,7 @@ class Key(NamedTuple):
     name: str
     files: str
     example: str
+    choices: tuple[str, ...]
 
 
 def list_commands(baseline: Baseline) -> dict[str, str]:
@@ -34,33 +34,42 @@ def list_commands(baseline: Baseline) -> dict[str, str]:
     return commands
 
 
-def list_key_names(baseline: Baseline) -> list[str]:
-    """Returns the path of each key in the JSON Schema, with NAME for a name that the fleet chooses."""
+def list_key_names(baseline: Baseline) -> dict[str, tuple[str, ...]]:
+    """Returns the path of each key in the JSON Schema, with its choices. NAME stands for a name that the fleet chooses."""
     definitions = json.loads(baseline.read_output("imagegen schema"))["$defs"]
+    choices: dict[str, set[str]] = {}
 
-    def walk(schema: Any, path: tuple[str, ...], references: tuple[str, ...]) -> Iterator[str]:
+    def walk(schema: Any, path: str, references: tuple[str, ...]) -> None:
         if not isinstance(schema, dict):
             return
         name = schema.get("$ref", "").removeprefix("#/$defs/")
         if name and name not in references:
-            yield from walk(definitions[name], path, (*references, name))
+            walk(definitions[name], path, (*references, name))
+        if path in choices:
+            words = [True, False] if schema.get("type") == "boolean" else schema.get("enum", [])
+            choices[path].update(word if isinstance(word, str) else json.dumps(word) for word in words)
         for key, value in schema.get("properties", {}).items():
             if key[-1] not in "+-=":
-                yield ".".join((*path, key))
+                child = f"{path}.{key}".removeprefix(".")
+                choices.setdefault(child, set())
                 # These two repeat the keys of a node and of a service.
                 if key not in ("defaults", "override"):
-                    yield from walk(value, (*path, key), references)
+                    walk(value, child, references)
         for value in [*schema.get("patternProperties", {}).values(), schema.get("additionalProperties")]:
-            yield from walk(value, (*path, "NAME"), references)
+            walk(value, f"{path}.NAME", references)
         for alternative in [*schema.get("anyOf", []), *schema.get("oneOf", []), *schema.get("allOf", [])]:
-            yield from walk(alternative, path, references)
+            walk(alternative, path, references)
 
     # References are listed once, and not below each key that takes one.
-    roots = ("fleet", "service", "role", "node", "reference", "linters-settings")
-    return sorted({name for root in roots for name in walk(definitions[root], (), ("reference", "content", "literal"))})
+    for root in ("fleet", "service", "role", "node", "reference", "linters-settings"):
+        walk(definitions[root], "", ("reference", "content", "literal"))
+    return {name: tuple(sorted(words)) for name, words in sorted(choices.items())}
 
 
 def list_keys(baseline: Baseline) -> list[Key]:
-    names = " ".join(list_key_names(baseline))
-    answer = json.loads(baseline.read_output(f"imagegen explain --format json references {names}"))
-    return sorted({Key(key["key"], key["where"], key["example"]) for key in answer["keys"]})
+    choices = list_key_names(baseline)
+    answer = json.loads(baseline.read_output(f"imagegen explain --format json references {' '.join(choices)}"))
+    keys = {Key(key["key"], key["where"], key["example"], choices.get(key["key"], ())) for key in answer["keys"]}
+    # For this name, `explain` shows a rule instead.
+    keys.add(Key("cluster-config", "fleet.yaml", "cluster-config: {primary: store, groups: [store], tls: cluster}", ()))
+    return sorted(keys)

@@ -8,7 +8,7 @@ import shutil
 import stat
 import subprocess
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
 from .files import Tree, list_tree, read_entry, read_tree, write_tree
@@ -26,10 +26,10 @@ ENVIRONMENT = {
     "IMAGEGEN_TODAY": "2026-06-01",
     "GIT_CONFIG_NOSYSTEM": "1",
     **{f"GIT_{role}_{name}": value for role in ("AUTHOR", "COMMITTER")
-       for name, value in (("NAME", "test"), ("EMAIL", "test@example.org"), ("DATE", "@4000000000 +0000"))},
+       for name, value in (("NAME", "test"), ("EMAIL", "test@example.org"), ("DATE", "2026-05-01T12:00:00Z"))},
 }
 # The sandbox becomes /tmp. The file `started` shows that a status comes from the command line, and not from this script.
-ENTER = 'mount --no-mtab --bind "$0" /tmp && cd /tmp/files/work && umask 022 && : >/tmp/started && sh -c "$1"; exit $?'
+ENTER = 'mount -n --bind "$0" /tmp && cd /tmp/files/work && : >/tmp/started && sh -c "$1"; exit $?'
 
 
 class ComparisonError(Exception):
@@ -62,18 +62,24 @@ class Program:
 class Sandbox:
     """A directory with `work`, where command lines start, and `home`. Changes to both are recorded."""
 
-    def __init__(self, root: pathlib.Path) -> None:
+    def __init__(self, root: pathlib.Path, tree: Tree) -> None:
         self.root = root
         self.files = root / "files"
-        self.versions: dict[str, tuple[int, ...]] = {}
-
-    def reset(self, tree: Tree) -> None:
-        """Replaces all files with `tree`."""
-        if self.files.exists():
-            shutil.rmtree(self.files)
+        self.tree = tree
         for name in ("work", "home"):
             (self.files / name).mkdir(parents=True)
         write_tree(tree, self.files)
+        self.versions = self.read_versions()
+
+    def restore(self, paths: Collection[str]) -> None:
+        """Returns these paths to their first state."""
+        for name in sorted(paths, reverse=True):
+            path = self.files / name
+            if path.is_symlink() or path.is_file():
+                path.unlink()
+            elif path.is_dir() and name not in self.tree:
+                shutil.rmtree(path)
+        write_tree({name: self.tree[name] for name in paths if name in self.tree}, self.files)
         self.versions = self.read_versions()
 
     def read_files(self) -> Tree:
@@ -126,6 +132,4 @@ class Sandbox:
 def open_sandbox(program: Program, tree: Tree) -> Iterator[Sandbox]:
     with tempfile.TemporaryDirectory(dir=program.directory.parent) as directory:
         shutil.copytree(program.directory, f"{directory}/bin", copy_function=os.link)
-        sandbox = Sandbox(pathlib.Path(directory))
-        sandbox.reset(tree)
-        yield sandbox
+        yield Sandbox(pathlib.Path(directory), tree)

@@ -14,6 +14,7 @@ from .sandbox import Program, Result, open_sandbox
 
 # A line with this prefix changes the inputs of the following lines. It must succeed, and is not counted.
 EDIT_PREFIX = "$ "
+COMMIT_ALL = "git init -q -b main --template= && git add -A && git commit -q -m 'Add the fleet'"
 
 
 @dataclasses.dataclass
@@ -41,7 +42,7 @@ class Scenario:
         with open_sandbox(program, files) as sandbox:
             for line in self.lines:
                 if self.resets_files and results and results[-1].files:
-                    sandbox.reset(files)
+                    sandbox.restore(results[-1].files)
                 is_edit = line.startswith(EDIT_PREFIX)
                 results.append(sandbox.run_successfully(line.removeprefix(EDIT_PREFIX)) if is_edit else sandbox.run(line))
         return results
