@@ -33,13 +33,14 @@ public struct Container: Sendable {
   /// Besides the usual ones, without `CAP_`.
   public var capabilities: [String] = []
   /// Whether a small init is its first process.
-  public var hasInit: Bool = true
+  public let hasInit: Bool
 
-  public init?(of service: Name, _ origin: Origin) {
+  public init?(of service: Name, hasInit: Bool, origin: Origin) {
     guard let image = TargetPath("/opt/\(service)/image"),
       let script = TargetPath("/opt/\(service)/container")
     else { return nil }
     (self.origin, imagePath, launcher) = (origin, image, script)
+    self.hasInit = hasInit
   }
 }
 

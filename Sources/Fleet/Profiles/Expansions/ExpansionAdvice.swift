@@ -1,4 +1,5 @@
 internal import Bundles
+internal import FleetModel
 internal import YAMLSources
 
 /// Says what to write in a profile instead of a variable or a specifier.
@@ -25,13 +26,13 @@ struct ExpansionAdvice {
 
   init(service: YAMLNode) {
     self.service = service
-    variables =
-      (service["environment"]?.entries ?? []) + (service["environment-file"]?["entries"]?.entries ?? [])
+    let fileVariables = service[ServiceKeys.environmentFile]?[EnvironmentFileKeys.entries]?.entries ?? []
+    variables = (service[ServiceKeys.environment]?.entries ?? []) + fileVariables
     declaredNames = Set(variables.map(\.key))
   }
 
-  private var isContainer: Bool { service["container"] != nil }
-  private var hasInstances: Bool { service["instances"]?.elements.isEmpty == false }
+  private var isContainer: Bool { service.contains(ServiceKeys.container) }
+  private var hasInstances: Bool { !service[ServiceKeys.instances].isEmpty }
 
   // MARK: Commands
 
@@ -40,7 +41,7 @@ struct ExpansionAdvice {
     let text = command[index].scalarText ?? ""
     if place == .reload, let signal = signal(sentBy: command) { return "write `reload: \(signal)`" }
     let names = expansions.compactMap(variableName)
-    if let secret = names.first(where: { value(of: $0)?["secret-value"] != nil }) {
+    if let secret = names.first(where: { value(of: $0)?.contains(ReferenceKeys.secretValue) == true }) {
       return "let the program read \(secret) from its environment, because every user can read command lines"
     }
     if names.contains("INSTANCE"), !hasInstances, !declaredNames.contains("INSTANCE") {
@@ -63,7 +64,8 @@ struct ExpansionAdvice {
   private func replacement(for text: String, expansions: [Expansion], in place: Place) -> String? {
     let takesReferences = place != .entrypoint
     if text.hasPrefix("%d/"), takesReferences,
-      service["credentials"]?[String(text.dropFirst(3))]?["secret"] != nil
+      service[ServiceKeys.credentials]?.member(named: String(text.dropFirst(3)))?[CredentialKeys.secret]
+        != nil
     {
       return "{secret: \(text.dropFirst(3))}"
     }
@@ -162,7 +164,8 @@ struct ExpansionAdvice {
   // MARK: Values
 
   private var unitName: String {
-    let name = (service["unit-name"] ?? service["existing-unit"] ?? service["service"])?.scalarText ?? ""
+    let unit = service[ServiceKeys.unitName] ?? service[ServiceKeys.existingUnit]
+    let name = unit?.value ?? service[ServiceKeys.service]?.value.description ?? ""
     return name.hasSuffix(".service") ? String(name.dropLast(".service".count)) : name
   }
 
@@ -200,7 +203,7 @@ struct ExpansionAdvice {
     case .specifier("p"): unitName
     case .specifier("N"): hasInstances ? nil : unitName
     case .specifier("n"): hasInstances ? nil : unitName + ".service"
-    case .specifier("u"): service["user"]?.scalarText
+    case .specifier("u"): service[ServiceKeys.user]?.value.description
     case .specifier(let letter): Self.directories[letter]
     }
   }

@@ -13,16 +13,16 @@ struct ImageInspection {
 
   func step(of node: YAMLNode) throws(Diagnostic) -> BuildStep? {
     reader.noteBuildStep()
-    if let written = node.text("from"), let reference = ImageReference(written.value) {
+    if let written = node[ContainerKeys.from], let reference = ImageReference(written.value) {
       return BuildStep(getting: .registry(reference), written, directory: "/", inputs: .zero)
     }
-    if let written = node.text("archive") {
+    if let written = node[ContainerKeys.archive] {
       let path: String = reader.path(of: written)
       return BuildStep(
         getting: .archive(path), written, directory: "/", inputs: try identity(ofArchive: path, written))
     }
-    guard let written = node.text("build") else { return nil }
-    let (path, named): (String, Sourced<String>?) = (reader.path(of: written), node.text("dockerfile"))
+    guard let written = node[ContainerKeys.build] else { return nil }
+    let (path, named): (String, Sourced<String>?) = (reader.path(of: written), node[ContainerKeys.dockerfile])
     guard try status(path, written)?.kind == .file else {
       return try step(building: named, in: written, node)
     }
@@ -46,8 +46,8 @@ struct ImageInspection {
   )
     throws(Diagnostic) -> BuildStep?
   {
-    let excluded: [Sourced<String>] = node.list("exclude") { WorkingFolder.trimmed($0) }
-    guard let written = node.text("build"),
+    let excluded: [Sourced<String>] = node[ContainerKeys.exclude].map { $0.map(WorkingFolder.trimmed) }
+    guard let written = node[ContainerKeys.build],
       let context = reader.read(directory, excluded: excluded.map(\.value), isShipped: false)
     else { return nil }
     for name in excluded where context.idle.contains(name.value) {

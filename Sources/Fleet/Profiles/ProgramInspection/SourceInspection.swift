@@ -10,24 +10,29 @@ struct SourceInspection {
   /// The fleet's `imagegen`.
   let compatibility: Compatibility
 
+  /// The `path` of an entry of `files` that is a directory, which may end in a slash.
+  private static let directoryPath: ParsedGrammar<TargetPath> = Grammar.fileOrDirectoryPath.parsed {
+    TargetPath(PathText.normalizedDirectory($0))
+  }
+
   private var steps: StepInspection { StepInspection(reader: reader, compatibility: compatibility) }
 
   func inspect(_ template: ServiceTemplate) -> ServiceTemplate {
     var template = template
-    let started = template.tree["command"]?.elements.first?["program"]?.scalarText
-    for (name, node) in template.tree.named("program") {
-      guard let source = node.text("source"),
+    for (name, node) in template.tree.namedEntries(in: ServiceKeys.program) {
+      guard let source = node[ProgramKeys.source],
         let index = template.fixed.programs.firstIndex(where: { $0.name.value == name.value })
       else { continue }
       do throws(Diagnostic) {
         try fill(
-          &template.fixed.programs[index], from: source, node, isStarted: started == name.value.description)
+          &template.fixed.programs[index], from: source, node,
+          isStarted: template.startedProgram == name.value)
       } catch {
         reader.add(error)
       }
     }
-    for (name, node) in template.tree.named("files") {
-      guard let source = node.text("source") else { continue }
+    for (name, node) in template.tree.namedEntries(in: ServiceKeys.files) {
+      guard let source = node[FileKeys.source] else { continue }
       do throws(Diagnostic) {
         if let directory = try directory(name, from: source, node, of: template) {
           template.fixed.directories.append(directory)
@@ -38,7 +43,7 @@ struct SourceInspection {
         reader.add(error)
       }
     }
-    if var container = template.fixed.container, let node = template.tree["container"] {
+    if var container = template.fixed.container, let node = template.tree[ServiceKeys.container] {
       do throws(Diagnostic) {
         container.step = try ImageInspection(reader: reader, compatibility: compatibility).step(of: node)
       } catch {
@@ -56,9 +61,8 @@ struct SourceInspection {
   )
     throws(Diagnostic) -> ServiceDirectory?
   {
-    let (isBuilt, excluded): (Bool, [Sourced<String>]) = (
-      node["build"] != nil, node.list("exclude") { WorkingFolder.trimmed($0) }
-    )
+    let isBuilt = node.contains(FileKeys.build)
+    let excluded = node[FileKeys.exclude].map { $0.map(WorkingFolder.trimmed) }
     let found: SourceFiles? = reader.read(
       source, excluded: isBuilt ? [] : excluded.map(\.value), isShipped: !isBuilt)
     guard isBuilt || found?.isDirectory == true else {
@@ -67,13 +71,13 @@ struct SourceInspection {
         ProfileRules.contradiction, "source \(source.value) is a single file", at: first.span,
         help: "remove `exclude`")
     }
-    let allowed: [String] =
-      ["path", "source", "build", "exclude"] + (template.tree["reload"] == nil ? [] : ["restart"])
+    var allowed = [FileKeys.path.name, FileKeys.source.name, FileKeys.build.name, FileKeys.exclude.name]
+    if template.tree.contains(ServiceKeys.reload) { allowed.append(FileKeys.restart.name) }
     for entry in node.entries where !allowed.contains(entry.key) {
       reader.add(
         Diagnostic(
           ProfileRules.contradiction,
-          entry.key == "restart"
+          entry.key == FileKeys.restart.name
             ? "restart only works with reload" : "\(entry.key) does not work for a directory",
           at: entry.keySpan,
           help:
@@ -81,24 +85,25 @@ struct SourceInspection {
         ))
     }
     if let found, !isBuilt { warn(of: found, source, excluded: excluded) }
-    let standard: TargetPath = TargetPath("/etc/\(template.fixed.name.value)/\(name.value)") ?? .root
+    let explicitPath = node[written: FileKeys.path]?.value(as: Self.directoryPath)
+    let defaultPath = TargetPath("/etc/\(template.fixed.name.value)/\(name.value)") ?? .root
     var directory: ServiceDirectory = ServiceDirectory(
       name: name,
-      path: node.sourced(
-        "path", { TargetPath(PathText.normalizedDirectory($0)) }, default: standard, named: "file.path"),
+      path: explicitPath ?? Sourced(defaultPath, .standard("file.path")),
       content: isBuilt ? nil : found?.shipped, build: found.flatMap { steps.step(of: node, source, $0) })
-    directory.restarts = node.sourced("restart", Grammar.truth)?.value ?? false
+    directory.restarts = node[FileKeys.restart].value
     return directory
   }
 
   private func fill(
     _ program: inout Program, from source: Sourced<String>, _ node: YAMLNode, isStarted: Bool
   ) throws(Diagnostic) {
-    let excluded = node.list("exclude") { WorkingFolder.trimmed($0) }
-    if node["build"]?["output"]?.scalarText != nil {
+    let excluded = node[ProgramKeys.exclude].map { $0.map(WorkingFolder.trimmed) }
+    if node[ProgramKeys.build]?[BuildKeys.output] != nil {
       guard let inputs = reader.read(source, isShipped: false) else { return }
       (program.build, program.isFromSource) = (steps.step(of: node, source, inputs), true)
-      if let name = node.text("executable"), let finding = PayloadDirectory.misplacement(of: name, node) {
+      if let name = node[ProgramKeys.executable], let finding = PayloadDirectory.misplacement(of: name, node)
+      {
         throw finding
       }
       return
@@ -152,7 +157,7 @@ struct SourceInspection {
   private func executable(of found: SourceFiles, _ source: Sourced<String>, _ node: YAMLNode)
     throws(Diagnostic) -> ScannedFile
   {
-    guard let name = node.text("executable") else {
+    guard let name = node[ProgramKeys.executable] else {
       throw Diagnostic(
         ShippingRules.missing, "source \(source.value) is a directory", at: source.span,
         help: "set `executable` to the path of the program in it")

@@ -33,7 +33,9 @@ struct StepInspection {
     }
     // imagegen 0.3.0 wrote each step of `init` as such a script, and had no `inputs`.
     let isDoubtful: Bool = !source.isDirectory || step.command.starts(with: ["sh", "-ec"])
-    if isDoubtful, node["build"]?["inputs"] == nil, source.path != source.top {
+    if isDoubtful, node[ProgramKeys.build]?.explicitValue(of: BuildKeys.inputs) == nil,
+      source.path != source.top
+    {
       reader.add(
         Diagnostic(
           ShippingRules.narrowInputs,

@@ -27,7 +27,7 @@ enum PayloadDirectory {
       report.add(Diagnostic(rule, message, at: span, help: help))
       return Checked<Found>(nil, report)
     }
-    guard let executable = node.text("executable") else {
+    guard let executable = node[ProgramKeys.executable] else {
       return refuse(
         MeaningRules.payloadMissing, "payload \(path.value) is a directory", path.span,
         "set `executable` to the path of the program in it")
@@ -58,13 +58,14 @@ enum PayloadDirectory {
     }
     let list = files.map { "\($0.file.digest)  \($0.file.name)\n" }.joined()
     let digest = SHA256.digest(of: Array(list.utf8))
-    guard let expected = node.sourced("sha256", Grammar.sha256), expected.value == digest else {
-      let isMissing = node["sha256"] == nil
+    guard let expected = node[ProgramKeys.sha256], expected.value == digest else {
+      let isMissing = !node.contains(ProgramKeys.sha256)
       return refuse(
         isMissing ? MeaningRules.payloadMissing : MeaningRules.payloadDigest,
         isMissing
           ? "payload \(path.value) has no sha256" : "the digest of payload \(path.value) does not match",
-        node["sha256"]?.span ?? path.span, "if its files are right, set sha256 to \(digest)")
+        node[written: ProgramKeys.sha256]?.span ?? path.span,
+        "if its files are right, set sha256 to \(digest)")
     }
     let found = Found(
       payload: program.payload(startingWith: start, origin: path.origin, digest: expected.origin),
@@ -74,7 +75,8 @@ enum PayloadDirectory {
 
   /// A `path` that leaves no place for the other files of a directory.
   static func misplacement(of executable: Sourced<String>, _ node: YAMLNode) -> Diagnostic? {
-    guard let place = node["path"], let text = place.scalarText, !text.hasSuffix("/" + executable.value)
+    guard let place = node[written: ProgramKeys.path], let text = place.scalarText,
+      !text.hasSuffix("/" + executable.value)
     else { return nil }
     return Diagnostic(
       ProfileRules.contradiction, "\(text) does not end in \(executable.value)", at: place.span,

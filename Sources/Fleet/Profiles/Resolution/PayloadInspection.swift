@@ -19,9 +19,9 @@ enum PayloadInspection {
     var report = Report()
     var template = template
     var files: [DeclaredFile] = []
-    for (name, node) in template.tree.named("program") {
-      guard let path = node.text("payload") else {
-        if let digest = node["sha256"], node["source"] == nil {
+    for (name, node) in template.tree.namedEntries(in: ServiceKeys.program) {
+      guard let path = node[ProgramKeys.payload] else {
+        if let digest = node[written: ProgramKeys.sha256], !node.contains(ProgramKeys.source) {
           report.add(
             Diagnostic(
               MeaningRules.payloadMissing, "sha256 is set without a payload", at: digest.span,
@@ -40,8 +40,8 @@ enum PayloadInspection {
         }
         continue
       }
-      guard let digest = node.sourced("sha256", Grammar.sha256) else {
-        if node["sha256"] == nil {
+      guard let digest = node[ProgramKeys.sha256] else {
+        if !node.contains(ProgramKeys.sha256) {
           report.add(
             Diagnostic(
               MeaningRules.payloadMissing, "payload \(path.value) has no sha256", at: path.span,
@@ -49,10 +49,9 @@ enum PayloadInspection {
         }
         continue
       }
-      let first = template.tree["command"]?.elements.first?["program"]?.scalarText
       files.append(
         DeclaredFile(
-          program: name.value, path: path, digest: digest, isExecuted: first == name.value.description))
+          program: name.value, path: path, digest: digest, isExecuted: template.startedProgram == name.value))
     }
     let results = files.mapInParallel { [folder = template.folder] file in
       payload(file.path, file.digest, folder: folder, isExecuted: file.isExecuted)

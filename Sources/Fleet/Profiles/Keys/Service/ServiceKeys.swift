@@ -14,6 +14,14 @@ enum ServiceKeys {
     files, validate, tryFirst, reload, health, join, setup, tasks, posture, instances, unit,
   ]
 
+  /// The keys with which a service needs no `program` and no `command`.
+  static let commandAlternatives: [any KeyDeclaration] = [
+    existingUnit, container, files, packages, replaces, tasks,
+  ]
+
+  /// The keys that can run a `program`.
+  static let programRunners: [any KeyDeclaration] = [command, tasks]
+
   static let service: Key<Name> = .init(
     "service", type: Grammar.name, isRequired: true,
     summary: "Name of the service; must match the file name.", example: "store")
@@ -62,12 +70,12 @@ enum ServiceKeys {
 
   static let program: Field = .init(
     "program", type: .map(key: Grammar.name, value: .object(ProgramKeys.schema)), isRequired: true,
-    unless: ServiceShape.alternatives, beside: ServiceShape.programRunners,
+    unless: commandAlternatives.map(\.name), beside: programRunners.map(\.name),
     summary: "Executables, by name, unless the service has `existing-unit`, `container` or only files.",
     example: "{server: {path: /usr/bin/store}}")
 
   static let command: Field = .init(
-    "command", type: .list(.argument, minimum: 1), isRequired: true, unless: ServiceShape.alternatives,
+    "command", type: .list(.argument, minimum: 1), isRequired: true, unless: commandAlternatives.map(\.name),
     summary: """
       Command line, one argument per item, or a container's `CMD`; unless the service has `existing-unit` \
       or only files.
