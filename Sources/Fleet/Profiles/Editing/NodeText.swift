@@ -38,7 +38,7 @@ public struct NodeText {
     guard let own = document.tree, document.isWhole else { return Checked(nil, document.report) }
     let names: [YAMLNode] = roles.map { YAMLNode(content: .scalar($0, isPlain: false), span: own.span) }
     let entry: YAMLEntry = YAMLEntry(
-      key: "roles", keySpan: own.span, value: YAMLNode(content: .sequence(names), span: own.span))
+      key: NodeKeys.roles.name, keySpan: own.span, value: YAMLNode(content: .sequence(names), span: own.span))
     var bases: ComposedNode.Bases = context.bases
     let composition: Checked<ComposedNode> = ComposedNode.compose(
       YAMLNode(content: .mapping(own.entries + [entry]), span: own.span), in: context.profiles, &bases)
@@ -55,7 +55,7 @@ public struct NodeText {
 
   /// Whether its disks are those of a disko file.
   public var hasOwnDisks: Bool {
-    composed.tree["disk"].map { $0.scalarText != nil || $0["file"] != nil } ?? false
+    composed.tree[NodeKeys.disk].map { $0.scalarText != nil || $0.contains(DiskoFileKeys.file) } ?? false
   }
 
   /// What the node had for a key, from its file, a role or the defaults. `mac` and `addresses` are those of all its links.
@@ -66,9 +66,9 @@ public struct NodeText {
     let links: [YAMLNode] = composed.addressHolders
     let found: [YAMLNode] =
       switch path[0] {
-      case "roles": [own.value(at: path)].compactMap { $0 }
-      case "mac": links.compactMap { $0["mac"] ?? $0["bond"] }
-      case "addresses": links.compactMap { $0.value(at: path) }
+      case NodeKeys.roles.name: [own.value(at: path)].compactMap { $0 }
+      case NodeKeys.mac.name: links.compactMap { $0[written: LinkKeys.mac] ?? $0[written: LinkKeys.bond] }
+      case NodeKeys.addresses.name: links.compactMap { $0.value(at: path) }
       default: [composed.tree.value(at: path)].compactMap { $0 }
       }
     return found.first.map { Sourced(found.flatMap(\.words), $0.origin) }
@@ -117,7 +117,7 @@ extension YAMLNode {
   /// The last value that exists on the way of some keys, and the keys that it lacks.
   fileprivate func descent(_ path: [String]) -> (node: YAMLNode, rest: ArraySlice<String>) {
     var (node, rest): (YAMLNode, ArraySlice<String>) = (self, path[...])
-    while let key = rest.first, let next = node[key] { (node, rest) = (next, rest.dropFirst()) }
+    while let key = rest.first, let next = node.member(named: key) { (node, rest) = (next, rest.dropFirst()) }
     return (node, rest)
   }
 

@@ -39,7 +39,7 @@ struct SchemaPlace {
   }
 
   /// The kind of file that the keys of its mapping name.
-  var namedByKey: DocumentKind? { place == .node && path == ["override"] ? .service : nil }
+  var namedByKey: DocumentKind? { place == .node && path == [NodeKeys.override.name] ? .service : nil }
 
   /// The words that it takes, where they are few.
   var choices: [String] {

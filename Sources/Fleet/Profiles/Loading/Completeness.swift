@@ -19,7 +19,7 @@ struct Completeness {
         visit(entry.value, as: field.type, key: field.name)
       } else if field.isRequired {
         let ways = [field] + field.alternatives.compactMap(schema.field)
-        if ways.contains(where: { node[$0.name] != nil || Self.isMisspelt($0, entries, schema.fields) }) {
+        if ways.contains(where: { node.contains($0) || Self.isMisspelt($0, entries, schema.fields) }) {
           continue
         }
         report.add(.missingKey(field, of: schema, at: node.span))
@@ -45,7 +45,7 @@ struct Completeness {
     if let schema { return visit(node, as: schema) }
     let isKnown = entries.allSatisfy { entry in schemas.contains { $0.field(named: entry.key) != nil } }
     guard isKnown else { return }
-    let needsCustomLayout = telling.contains("layout") && node["partitions"] != nil
+    let needsCustomLayout = telling.contains(DiskKeys.layout.name) && node.contains(DiskKeys.partitions)
     let help: String? = needsCustomLayout ? "add `layout: custom`, since the disk has `partitions`" : nil
     report.add(.missingOneOf(telling, of: key, at: node.span, help: help))
   }

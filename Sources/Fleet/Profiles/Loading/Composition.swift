@@ -106,11 +106,13 @@ struct Composition {
   }
 
   /// Lists in which a word means something each time that it occurs.
-  private static let argumentLists: Set = ["command", "cryptsetup", "mdadm", "mkfs"]
+  private static let argumentLists: Set<String> = [
+    ServiceKeys.command.name, LUKSKeys.cryptsetup.name, ArrayKeys.mdadm.name, DiskContentKeys.mkfs.name,
+  ]
 
   /// What `key+` and `key-` change where no profile has set the list.
   private func standardList(of field: Field?, at span: Span) -> YAMLNode {
-    var words = field?.name == "outputs" ? standardOutputs.map(\.rawValue) : []
+    var words = field?.name == NodeKeys.outputs.name ? standardOutputs.map(\.rawValue) : []
     if case .value(let list)? = field?.documentedDefault {
       words = list.split { "[], ".contains($0) }.map(String.init)
     }

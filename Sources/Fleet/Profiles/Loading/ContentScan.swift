@@ -60,16 +60,20 @@ enum ContentScan {
         for (index, element) in elements.enumerated() {
           let flag = index > 0 ? elements[index - 1].scalarText : nil
           visitWord(
-            element, after: flag, key: key, isCommand: isCommand || key == "command", inContent: inContent)
+            element, after: flag, key: key, isCommand: isCommand || key == ServiceKeys.command.name,
+            inContent: inContent)
         }
       case .mapping(let entries):
         let isReference = Reference.isReference(entries)
         for entry in entries {
-          let isName = inContent ? isReference && entry.key != "as" : ContentScan.isReferenceKey(entry.key)
+          let isName =
+            inContent
+            ? isReference && entry.key != ReferenceKeys.addressFormat.name
+            : ContentScan.isReferenceKey(entry.key)
           let isContent = inContent || ["toml", "json", "env", "environment", "entries"].contains(entry.key)
-          if key.isEmpty { inInputs = entry.key == "inputs" }
+          if key.isEmpty { inInputs = entry.key == FleetKeys.inputs.name }
           if !inContent { inVariables = ["environment", "entries"].contains(entry.key) }
-          markers = entry.key == "text" && !inContent ? node["fill"]?.entries ?? [] : []
+          markers = entry.key == FileKeys.text.name && !inContent ? node[FileKeys.fill]?.entries ?? [] : []
           visit(entry.value, key: entry.key, isCommand: isCommand, inContent: isContent, isName: isName)
         }
         markers = []

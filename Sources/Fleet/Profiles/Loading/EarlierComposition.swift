@@ -23,14 +23,15 @@ enum EarlierComposition {
         formerly: "used only the last module",
         edit: "write `\(key)=` to replace them, or `\(key)+` to keep them")
     // They refused this output.
-    case (.list, .add?) where key == "outputs" && words(change.value).contains(Output.cloudInit.rawValue):
+    case (.list, .add?)
+    where key == NodeKeys.outputs.name && words(change.value).contains(Output.cloudInit.rawValue):
       return nil
-    case (.list, .add?) where former == nil && key != "status":
+    case (.list, .add?) where former == nil && key != ProbeKeys.status.name:
       return finding(
         words(result).filter { !words(change.value).contains($0) }, change,
         { "\(change.key) keeps the default, \($0)" }, formerly: "dropped it",
         edit: "write the whole list as `\(key)`")
-    case (.list, .add?) where key == "command":
+    case (.list, .add?) where key == ServiceKeys.command.name:
       let known = former.map(words) ?? []
       return finding(
         words(change.value).filter(known.contains).uniqued, change, { "\(change.key) repeats \($0)" },
@@ -54,7 +55,8 @@ enum EarlierComposition {
 
   private static func keys(of result: YAMLNode, notIn change: YAMLNode) -> [String] {
     result.entries.flatMap { entry in
-      change[entry.key].map { keys(of: entry.value, notIn: $0).map { entry.key + "." + $0 } } ?? [entry.key]
+      change.member(named: entry.key).map { keys(of: entry.value, notIn: $0).map { entry.key + "." + $0 } }
+        ?? [entry.key]
     }
   }
 }

@@ -30,11 +30,13 @@ enum ExceptionComposition {
 
   /// - Parameter addingUp: Whether the values and reasons of both exceptions hold, and not only the later ones.
   private static func mergeFields(of change: YAMLNode, into former: YAMLNode, addingUp: Bool) -> YAMLNode {
-    let kept = former.entries.filter { change[$0.key] == nil }
+    let kept = former.entries.filter { change.member(named: $0.key) == nil }
     let changed = change.entries.map { field in
-      guard addingUp, change["value"] != nil, let earlier = former[field.key] else { return field }
+      guard addingUp, change.contains(SandboxExceptionKeys.value),
+        let earlier = former.member(named: field.key)
+      else { return field }
       let content: YAMLNode.Content =
-        field.key == "value"
+        field.key == SandboxExceptionKeys.value.name
         ? .sequence([earlier, field.value].flatMap { $0.scalarText == nil ? $0.elements : [$0] })
         : .scalar([earlier, field.value].compactMap(\.scalarText).joined(separator: "; "), isPlain: false)
       return YAMLEntry(

@@ -73,30 +73,28 @@ public struct LintConfiguration: Sendable {
     validation.validate(tree, as: SettingsKeys.schema, key: "settings")
     report.merge(validation.report)
     report.merge(Completeness.report(on: tree, as: SettingsKeys.schema))
-    guard !report.hasErrors, let lint = validation.canonicalForms.applied(to: tree)["lint"] else {
+    guard !report.hasErrors, let lint = validation.canonicalForms.applied(to: tree)[SettingsKeys.lint] else {
       return Checked(nil, report)
     }
     var configuration = LintConfiguration()
-    configuration.selected = lint.list("select") { $0 }
-    configuration.ignored = lint.list("ignore") { $0 }
-    configuration.exceptions = (lint["ignore-in"]?.entries ?? []).compactMap { entry in
+    configuration.selected = lint[LintKeys.select]
+    configuration.ignored = lint[LintKeys.ignore]
+    configuration.exceptions = lint.section(LintKeys.ignoreIn).entries.compactMap { entry in
       PathPattern(entry.key).map { pattern in
-        Exception(pattern: pattern, rules: entry.value.elements.compactMap { $0.sourced { $0 } })
+        Exception(pattern: pattern, rules: entry.value.elements.compactMap(\.sourcedText))
       }
     }
-    configuration.failOn = lint.text("fail-on").flatMap { FailureLevel(rawValue: $0.value) }
-    configuration.formerSeverities = lint.text("severities").flatMap {
-      Severities(rawValue: $0.value) == .former ? $0.span : nil
+    configuration.failOn = lint[LintKeys.failOn]?.value
+    configuration.formerSeverities = lint[LintKeys.severities].flatMap { $0.value == .former ? $0.span : nil }
+    configuration.weights = lint.section(LintKeys.severity).entries.compactMap { entry in
+      entry.value.value(as: LintKeys.weight).map { (Sourced(entry.key, entry.origin), $0.value) }
     }
-    configuration.weights = (lint["severity"]?.entries ?? []).compactMap { entry in
-      entry.value.sourced(Weight.init(rawValue:)).map { (Sourced(entry.key, entry.origin), $0.value) }
+    configuration.placeholders = lint[LintKeys.placeholders].map(\.value)
+    configuration.installedAs = lint.section(LintKeys.installedAs).entries.compactMap { entry in
+      entry.value.sourcedText.map { (Sourced(entry.key, entry.origin), $0.value) }
     }
-    configuration.placeholders = lint.list("placeholders") { $0 }.map(\.value)
-    configuration.installedAs = (lint["installed-as"]?.entries ?? []).compactMap { entry in
-      entry.value.sourced { $0 }.map { (Sourced(entry.key, entry.origin), $0.value) }
-    }
-    configuration.systemdVersion = lint.integer("systemd-version")?.value
-    configuration.baseline = lint.text("baseline")?.value
+    configuration.systemdVersion = lint[LintKeys.systemdVersion]?.value
+    configuration.baseline = lint[LintKeys.baseline]?.value
     return Checked(configuration, report)
   }
 }

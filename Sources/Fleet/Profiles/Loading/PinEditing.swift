@@ -1,5 +1,5 @@
-public import FleetModel
 internal import Diagnostics
+public import FleetModel
 internal import YAMLSources
 
 /// Changes the pins of flake inputs in the text of a fleet.yaml. Everything else in it stays as it is.
@@ -16,7 +16,7 @@ public struct PinEditing {
   }
 
   /// Names of the inputs that the file declares, in order.
-  public var inputs: [String] { (tree["inputs"]?.entries ?? []).map(\.key) }
+  public var inputs: [String] { (tree[FleetKeys.inputs]?.entries ?? []).map(\.key) }
 
   /// The text with these pins, in place of those that it has; `nil` where an input is written in a form that has no room
   /// for them.
@@ -25,13 +25,13 @@ public struct PinEditing {
     var missing: [FlakeInput] = []
     for input in pins {
       guard let pin = input.pin?.value else { continue }
-      guard let node = tree["inputs"]?[input.name.value.description] else {
+      guard let node = tree[FleetKeys.inputs]?.member(named: input.name.value.description) else {
         missing.append(input)
         continue
       }
       var added: [(String, String)] = []
       for (key, value) in Self.entries(of: pin) {
-        if let former = node[key] {
+        if let former = node.member(named: key) {
           edits.append(TextEdit(replacing: former, with: value))
         } else {
           added.append((key, value))
@@ -42,11 +42,11 @@ public struct PinEditing {
     }
     if !missing.isEmpty {
       let entries = missing.map { ($0.name.value.description, Self.flow($0)) }
-      if let inputs = tree["inputs"], !inputs.entries.isEmpty {
+      if let inputs = tree[FleetKeys.inputs], !inputs.entries.isEmpty {
         edits.append(TextEdit(adding: entries, to: inputs, in: bytes))
-      } else if tree["inputs"] == nil {
+      } else if tree[FleetKeys.inputs] == nil {
         let value = "{" + entries.map { "\($0.0): \($0.1)" }.joined(separator: ", ") + "}"
-        edits.append(TextEdit(adding: [("inputs", value)], to: tree, in: bytes))
+        edits.append(TextEdit(adding: [(FleetKeys.inputs.name, value)], to: tree, in: bytes))
       } else {
         return nil
       }
@@ -55,15 +55,19 @@ public struct PinEditing {
   }
 
   private static func entries(of pin: FlakeInput.Pin) -> [(String, String)] {
-    [("rev", pin.revision), ("nar-hash", pin.narHash), ("last-modified", String(pin.lastModified))]
+    [
+      (InputKeys.rev.name, pin.revision), (InputKeys.narHash.name, pin.narHash),
+      (InputKeys.lastModified.name, String(pin.lastModified)),
+    ]
   }
 
   private static func flow(_ input: FlakeInput) -> String {
-    var entries = input.github.map { [("github", $0)] } ?? []
-    if let branch = input.branch { entries.append(("ref", branch.value)) }
+    var entries = input.github.map { [(InputKeys.github.name, $0)] } ?? []
+    if let branch = input.branch { entries.append((InputKeys.ref.name, branch.value)) }
     if let pin = input.pin?.value { entries += Self.entries(of: pin) }
     if !input.follows.isEmpty {
-      entries.append(("follows", "[" + input.follows.map(\.value.description).joined(separator: ", ") + "]"))
+      entries.append(
+        (InputKeys.follows.name, "[" + input.follows.map(\.value.description).joined(separator: ", ") + "]"))
     }
     return "{" + entries.map { "\($0.0): \($0.1)" }.joined(separator: ", ") + "}"
   }
@@ -83,8 +87,8 @@ public struct PinEditing {
     guard let next = PinEditing(text) else { return nil }
     let isRight = pins.allSatisfy { input in
       guard let pin = input.pin?.value else { return true }
-      let node = next.tree["inputs"]?[input.name.value.description]
-      return Self.entries(of: pin).allSatisfy { node?[$0.0]?.scalarText == $0.1 }
+      let node = next.tree[FleetKeys.inputs]?.member(named: input.name.value.description)
+      return Self.entries(of: pin).allSatisfy { node?.member(named: $0.0)?.scalarText == $0.1 }
     }
     return isRight && next.tree.entries.count >= tree.entries.count ? text : nil
   }

@@ -123,7 +123,7 @@ struct ProfileDocument {
 
   /// Whether a file is named like what it declares.
   private static func nameReport(_ tree: YAMLNode, kind: DocumentKind, file: Name) -> Report {
-    guard let declared = tree[kind.rawValue], let text = declared.scalarText, Name(text) != nil,
+    guard let declared = tree.member(named: kind.rawValue), let text = declared.scalarText, Name(text) != nil,
       text != file.description
     else { return Report() }
     return Report(

@@ -59,7 +59,7 @@ public struct ProfileLoader {
         help: "add \(own.shown("nodes/NAME.yaml"))")
     }
     // A fleet that takes all inputs from the one that it uses takes their lock too.
-    let base = document.tree?["inputs"] == nil ? folders.dropFirst().first : nil
+    let base = document.tree?[FleetKeys.inputs] == nil ? folders.dropFirst().first : nil
     let lock = own.lock(&registry) ?? base?.lock(&registry)
     if let lock, case .bytes(let bytes) = lock.content {
       digests.append(
@@ -83,12 +83,14 @@ public struct ProfileLoader {
       folders.append(used.folder)
       base = readFleet(used.folder, at: used.span)?.tree
       isWhole = isWhole && base != nil
-      if let nested = base?["uses"] {
+      if let nested = base?[written: FleetKeys.uses] {
         refuse(
           ProfileRules.exclusiveKeys, "a fleet used by another fleet cannot use a third one", at: nested.span,
           related: [Label("it is used here", at: used.span)], help: "use that fleet directly")
       }
-      if tree["fleet"]?["imagegen"] == nil, let base { compatibility = Compatibility(fleetDocument: base) }
+      if tree[FleetKeys.fleet]?[written: FleetIdentityKeys.imagegen] == nil, let base {
+        compatibility = Compatibility(fleetDocument: base)
+      }
       checkNames(in: used.folder)
       loadFolders(used.folder)
       usesBase = nodes.isEmpty
@@ -96,7 +98,9 @@ public struct ProfileLoader {
     var composition = Composition()
     var fleet = composition.merge(base.map { layer($0) }, layer(tree), as: FleetKeys.schema)
     report.merge(composition.report)
-    if fleet["flake"] != nil { fleet = OwnFlakeKeys.keep(OwnFlakeKeys.fleet, of: fleet, &report) }
+    if fleet.contains(FleetKeys.flake) {
+      fleet = OwnFlakeFilter.removeKeys(from: fleet, except: OwnFlakeKeys.fleet, report: &report)
+    }
     if isWhole {
       let missing = Completeness.report(on: fleet, as: FleetKeys.schema)
       report.merge(missing)
@@ -107,15 +111,19 @@ public struct ProfileLoader {
 
   /// A fleet without its defaults, which are kept: they are put together for each node, with its roles.
   private mutating func layer(_ tree: YAMLNode) -> YAMLNode {
-    if let node = tree["defaults"] { if node.isUnset { defaults = [] } else { defaults.append(node) } }
-    return YAMLNode(content: .mapping(tree.entries.filter { $0.key != "defaults" }), span: tree.span)
+    if let node = tree[FleetKeys.defaults] {
+      if node.isUnset { defaults = [] } else { defaults.append(node) }
+    }
+    return YAMLNode(
+      content: .mapping(tree.entries.filter { $0.key != FleetKeys.defaults.name }), span: tree.span)
   }
 
   /// The folder that `uses` names.
   private mutating func baseFolder(of fleet: YAMLNode, in own: ProfileFolder) -> (
     folder: ProfileFolder, span: Span
   )? {
-    guard let uses = fleet["uses"], let path = uses.scalarText, Grammar.sibling.accepts(path) else {
+    guard let uses = fleet[written: FleetKeys.uses], let path = uses.scalarText, Grammar.sibling.accepts(path)
+    else {
       return nil
     }
     let folder = own.neighbour(path)
@@ -151,7 +159,9 @@ public struct ProfileLoader {
     let document = read("fleet.yaml", in: folder, kind: .fleet, name: nil, source: source)
     isWhole = isWhole && document.isWhole
     damage += document.damage
-    if let required = document.tree?["fleet"]?["imagegen"] { checkVersion(required) }
+    if let required = document.tree?[FleetKeys.fleet]?[written: FleetIdentityKeys.imagegen] {
+      checkVersion(required)
+    }
     return document
   }
 

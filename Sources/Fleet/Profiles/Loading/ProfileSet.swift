@@ -94,14 +94,15 @@ public struct ProfileSet: Sendable {
   }
 
   /// The fleet's name as `fleet.yaml` gives it.
-  public var name: String? { fleet["fleet"]?["name"]?.scalarText }
+  public var name: String? { fleet[FleetKeys.fleet]?[written: FleetIdentityKeys.name]?.scalarText }
 
   /// The files and directories that services name as payloads, as they are opened. They need not exist.
   public var payloads: [String] {
     services.values.flatMap { service in
-      (service.tree?.named("program") ?? []).compactMap { $0.node.text("payload") }.map {
-        service.folder.path + "/" + $0.value
-      }
+      (service.tree?.namedEntries(in: ServiceKeys.program) ?? []).compactMap { $0.node[ProgramKeys.payload] }
+        .map {
+          service.folder.path + "/" + $0.value
+        }
     }.sorted()
   }
 
@@ -123,7 +124,8 @@ public struct ProfileSet: Sendable {
   /// The fleet with these of its nodes and the voters of its groups, as though there were no others: all that the nodes
   /// themselves are follows from that, and it takes no longer in a fleet of thousands.
   public func narrowed(to names: Set<Name>) -> ProfileSet {
-    let voters = fleet.named("groups").flatMap { $0.node.list("voters", Name.init) }.map(\.value)
+    let groups = fleet.namedEntries(in: FleetKeys.groups)
+    let voters = groups.flatMap { $0.node[QuorumGroupKeys.voters] }.map(\.value)
     let kept = names.union(voters)
     var narrow = self
     narrow.nodes = nodes.filter { kept.contains($0.name) }

@@ -72,8 +72,8 @@ extension ProfileDocument {
     let own: YAMLNode = YAMLNode(content: .scalar(name, isPlain: false), span: start)
     if kind != .fleet {
       salvaged.set([kind.rawValue], to: own)
-    } else if salvaged["fleet"]?["name"] == nil {
-      salvaged.set(["fleet", "name"], to: own)
+    } else if salvaged[FleetKeys.fleet]?[written: FleetIdentityKeys.name] == nil {
+      salvaged.set([FleetKeys.fleet.name, FleetIdentityKeys.name.name], to: own)
     }
     (tree, isWhole) = (salvaged, true)
   }

@@ -21,12 +21,14 @@ public struct SecretMentions {
   }
 
   private let name: String
-  private let keys: [String]
+  private let keys: [Key<Name>]
   private var files: [File] = []
 
   public init(of secret: SecretDeclaration, in profiles: ProfileSet) throws(HostError) {
     name = secret.name.value.description
-    keys = secret.kind.value == .givenCertificate ? ["secret", "certificate"] : ["secret"]
+    keys =
+      secret.kind.value == .givenCertificate
+      ? [CredentialKeys.secret, CredentialKeys.certificate] : [CredentialKeys.secret]
     let shared: [(path: String, isOwn: Bool)] = profiles.digests.filter { $0.path.hasSuffix(".yaml") }.map {
       let folder: ProfileFolder = profiles.folder(of: $0.source) ?? profiles.folders[0]
       return (
@@ -38,7 +40,9 @@ public struct SecretMentions {
       let bytes: [UInt8] = try HostFile.read(path, limit: ProfileLimits.fileBytes)
       guard let tree = YAMLDocument.parse(bytes, source: SourceID(index: 0)).value else { continue }
       var file: File = File(path: path, isOwn: isOwn, bytes: bytes)
-      file.declarations = tree.entries.first { $0.key == "secrets" && $0.value[name] != nil }
+      file.declarations = tree.entries.first {
+        $0.key == FleetKeys.secrets.name && $0.value.member(named: name) != nil
+      }
       file.references = Set(references(in: tree, below: []))
       if file.declarations != nil || !file.references.isEmpty { files.append(file) }
     }
@@ -47,9 +51,11 @@ public struct SecretMentions {
   /// Elsewhere, `{secret: …}` names a credential of the service.
   private func references(in node: YAMLNode, below path: [String]) -> [Span] {
     let isPlace: Bool =
-      path.dropLast().last == "credentials" || path.last == "password-hash"
-      || path.prefix(2).contains("disk") || path == ["power"] || path == ["defaults", "power"]
-    let own: [Span] = isPlace ? keys.compactMap { node[$0] }.filter { $0.scalarText == name }.map(\.span) : []
+      path.dropLast().last == ServiceKeys.credentials.name || path.last == AccessKeys.passwordHash.name
+      || path.prefix(2).contains(NodeKeys.disk.name) || path == [NodeKeys.power.name]
+      || path == [FleetKeys.defaults.name, NodeKeys.power.name]
+    let own: [Span] =
+      isPlace ? keys.compactMap { node[written: $0] }.filter { $0.scalarText == name }.map(\.span) : []
     return own + node.elements.flatMap { references(in: $0, below: path) }
       + node.entries.flatMap { references(in: $0.value, below: path + [ListOperator.split($0.key).0]) }
   }

@@ -22,8 +22,8 @@ public enum Explanation {
       let node = ComposedNode.compose(tree, in: context.profiles, &bases).value
     else { return [] }
     var lines: [Line] = []
-    for key in ["fleet", "flake", "release"] {
-      if let part = context.profiles.fleet[key] { collect(part, path: key, into: &lines) }
+    for key in [FleetKeys.fleet, FleetKeys.flake.field, FleetKeys.release] {
+      if let part = context.profiles.fleet[key] { collect(part, path: key.name, into: &lines) }
     }
     collect(node.tree, path: "", into: &lines)
     for service in node.services {

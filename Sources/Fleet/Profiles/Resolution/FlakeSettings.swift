@@ -9,8 +9,9 @@ internal import YAMLSources
 struct FlakeSettings: Hashable {
   /// Overriding these keys changes no program, port or data directory of a service, nor whether it has first-boot steps.
   private static let unrelatedServiceKeys: Set<String> = [
-    "credentials", "description", "environment", "environment-file", "files", "health", "sandbox", "start",
-    "unit",
+    ServiceKeys.credentials.name, ServiceKeys.description.name, ServiceKeys.environment.name,
+    ServiceKeys.environmentFile.name, ServiceKeys.files.name, ServiceKeys.health.name,
+    ServiceKeys.sandbox.name, ServiceKeys.start.name, ServiceKeys.unit.name,
   ]
 
   private let roles: [Name]
@@ -24,10 +25,10 @@ struct FlakeSettings: Hashable {
   init(of node: ComposedNode, access: Access) {
     roles = node.roles.map(\.value)
     services = node.services.map(\.value)
-    target = Self.scalars(in: node.tree["target"])
-    firstBoot = Self.scalars(in: node.tree["first-boot"])
+    target = Self.scalars(in: node.tree[NodeKeys.target])
+    firstBoot = Self.scalars(in: node.tree[NodeKeys.firstBoot])
     authorizedKeys = access.allKeys.map(\.value)
-    hasHardwareReport = node.tree.text("facter") != nil
+    hasHardwareReport = node.tree[NodeKeys.facter] != nil
     overrides = node.overrides.mapValues { layers in
       layers.flatMap(\.entries).filter { !Self.unrelatedServiceKeys.contains($0.key) }
     }

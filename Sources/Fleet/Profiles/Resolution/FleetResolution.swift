@@ -40,7 +40,7 @@ public struct FleetResolution {
 
   private mutating func resolve() -> FleetContext? {
     var decoder = FleetDecoder(profiles.fleet)
-    let decoded = decoder.decode(needsRelease: profiles.reading == .strict)
+    let decoded = decoder.decodeFleet(requiresRelease: profiles.reading == .strict)
     report.merge(decoder.report)
     for (name, document) in profiles.services.sorted(by: { $0.key < $1.key }) {
       templates[name] = template(of: document, name)
@@ -78,7 +78,7 @@ public struct FleetResolution {
     for template in templates.values { startPrerequisites.add(template, groups: fleet.groups) }
     startPrerequisites.record(in: &fleet.services)
     for (name, use) in powerUses { fleet.secrets[name]?.powerUse = use }
-    report.merge(ClusterConfigCheck.report(on: profiles.fleet["cluster-config"], in: context))
+    report.merge(ClusterConfigCheck.report(on: profiles.fleet[FleetKeys.clusterConfig], in: context))
     // Who is a member of what cannot be said then.
     if fleet.groups.values.contains(where: { profiles.services[$0.service.value] == nil }) {
       incomplete.formUnion(profiles.nodes.map(\.name))
@@ -95,7 +95,7 @@ public struct FleetResolution {
       report.merge(effects.report)
     }
     report.merge(droppedItems.report(compatibility: fleet.compatibility))
-    if !fleet.hasOwnFlake, profiles.fleet["release"]?["from"] != nil {
+    if !fleet.hasOwnFlake, profiles.fleet[FleetKeys.release]?[written: ReleaseKeys.from] != nil {
       let git = GitRelease(
         sources: sources, profilePaths: profiles.filePaths, isValidVersion: Grammar.fileName.accepts)
       fleet.release = git.completing(fleet.release)
@@ -154,7 +154,8 @@ public struct FleetResolution {
   private mutating func declaredFacts(_ template: ServiceTemplate, _ context: FleetContext) -> (
     ports: [Port], posture: [PostureFact]
   ) {
-    let nobody = NodeEntry(name: template.fixed.name, mode: Sourced(.bootstrap, .standard("node.mode")))
+    let nobody = NodeEntry(
+      name: template.fixed.name, mode: NodeKeys.mode.defaultValue.map { _ in .bootstrap })
     let parameters = ParameterResolution.resolve(template, settings: ComposedNode.defaults(of: profiles))
     report.merge(parameters.report)
     return facts(template, entry: nobody, parameters: parameters.value ?? [:], context)
@@ -192,25 +193,23 @@ public struct FleetResolution {
       context.fleet.services[group.service.value]?.hasExistingUnit == true
         && group.voters.contains { $0.value == node.name.value }
     }
-    var entry = NodeEntry(
-      name: node.name,
-      mode: node.tree.sourced(
-        "mode", ClusterMode.init(rawValue:), default: founds ? .bootstrap : .join, named: "node.mode"))
-    entry.hostName = node.tree.sourced("hostname", DomainName.init)
-    entry.hostID = node.tree.text("host-id")
+    let defaultMode = NodeKeys.mode.defaultValue.map { founds ? ClusterMode.bootstrap : $0 }
+    var entry = NodeEntry(name: node.name, mode: node.tree.explicitValue(of: NodeKeys.mode) ?? defaultMode)
+    entry.hostName = node.tree[NodeKeys.hostname]
+    entry.hostID = node.tree[NodeKeys.hostID]
     entry.hasFirewall =
-      node.tree["firewall"]?.scalarText.flatMap(Grammar.truth) ?? (node.isNixOS && !context.fleet.hasOwnFlake)
-    if let netboot = node.tree["netboot"] {
-      let uuid = netboot.sourced("uuid", SystemUUID.init)
+      node.tree[NodeKeys.firewall]?.value ?? (node.isNixOS && !context.fleet.hasOwnFlake)
+    if let netboot = node.tree[NodeKeys.netboot] {
+      let uuid = netboot[NetbootKeys.uuid]
       entry.machineNumbers =
-        [uuid?.map { "uuid \($0)" }, netboot.text("serial")?.map { "serial \($0)" }].compactMap(\.self)
+        [uuid?.map { "uuid \($0)" }, netboot[NetbootKeys.serial]?.map { "serial \($0)" }].compactMap(\.self)
     }
     entry.roles = shared(node.roles.map(\.value))
     entry.services = shared(node.services.map(\.value))
     if sources.hasBuildSteps { stepTwins.add(node) }
     for link in node.addressHolders {
-      if let mac = link.sourced("mac", MACAddress.init) { entry.macs.append(mac) }
-      entry.macs += link.list("bond", MACAddress.init)
+      if let mac = link[LinkKeys.mac] { entry.macs.append(mac) }
+      entry.macs += link[LinkKeys.bond]
       var known: Set<Name> = []
       for (network, address) in link.nodeAddresses {
         if context.fleet.networks[network.value] == nil {
@@ -234,8 +233,8 @@ public struct FleetResolution {
         }
       }
     }
-    for (group, list) in node.tree.named("initial-peers") {
-      entry.initialPeers[group.value] = list.elements.compactMap { $0.sourced(Name.init) }
+    for (group, list) in node.tree.namedEntries(in: NodeKeys.initialPeers) {
+      entry.initialPeers[group.value] = list.elements.compactMap { $0.value(as: Grammar.name) }
       if context.fleet.groups[group.value] == nil {
         report.add(Diagnostic(MeaningRules.unknownGroup, "no group named \(group.value)", at: group.span))
       }
@@ -251,8 +250,8 @@ public struct FleetResolution {
       tree: node.tree, entry: entry, fleet: context.fleet, fullName: context.fleet.fullName(of: entry))
     if context.fleet.hasOwnFlake {
       let services = entry.services.compactMap { overridden[$0] ?? context.templates[$0]?.tree }
-      for tree in services where tree["existing-unit"] != nil {
-        OwnFlakeKeys.keep(OwnFlakeKeys.service, of: tree, &report)
+      for tree in services where tree.contains(ServiceKeys.existingUnit) {
+        OwnFlakeFilter.removeKeys(from: tree, except: OwnFlakeKeys.service, report: &report)
       }
     } else {
       effects.add(node, settings: settings, declared: context.templates, overridden: overridden)
@@ -306,14 +305,14 @@ public struct FleetResolution {
   }
 
   private mutating func checkDisk(of node: ComposedNode) {
-    guard let tree = node.tree["disk"] else { return }
-    for disk in [tree] + (tree["disks"]?.entries ?? []).map(\.value) {
+    guard let tree = node.tree[NodeKeys.disk] else { return }
+    for disk in [tree] + (tree[DiskKeys.disks]?.entries ?? []).map(\.value) {
       guard let device = DiskIdentity.device(of: disk) else { continue }
-      let lone: Sourced<String>? = disk["device"] == nil ? disk.text("serial") : nil
+      let lone: Sourced<String>? = disk.contains(DiskKeys.device) ? nil : disk[DiskKeys.serial]
       if let lone, node.isNixOS, !node.openDisk.hasErrors || disk != tree {
         report.add(DiskIdentity.missingDevice(beside: lone))
       }
-      let found = DiskIdentity.report(on: device, serial: disk.text("serial"))
+      let found = DiskIdentity.report(on: device, serial: disk[DiskKeys.serial])
       report.merge(found)
       guard !found.hasErrors else { continue }
       let first = disks[device.value]

@@ -78,7 +78,9 @@ struct ComposedNode: Sendable {
       tree = composition.merge(
         tree, YAMLNode(content: .mapping([change]), span: tree.span), as: NodeKeys.schema)
     }
-    if profiles.ownFlake != nil { tree = OwnFlakeKeys.keep(OwnFlakeKeys.node, of: tree, &report) }
+    if profiles.ownFlake != nil {
+      tree = OwnFlakeFilter.removeKeys(from: tree, except: OwnFlakeKeys.node, report: &report)
+    }
     var isWhole = base.isWhole
     // What is taken away may be in a list of a role that cannot be read.
     if isWhole, !report.hasErrors { report.merge(composition.report) }

@@ -19,16 +19,17 @@ extension SchemaValidation {
     }
     validate(node, as: schema, key: leading.key)
     report.merge(Completeness.report(on: node, as: schema))
-    guard let form = node["as"] else { return }
-    if leading.key == "secret-value" { return validateSecretForm(form) }
-    if leading.key == "state" {
+    // Every reference that has a format calls its key `as`.
+    guard let form = node[written: ReferenceKeys.addressFormat] else { return }
+    if leading.key == ReferenceKeys.secretValue.name { return validateSecretForm(form) }
+    if leading.key == ReferenceKeys.state.name {
       guard form.scalarText.map({ Reference.form($0, has: "path") }) == false else { return }
       return report.add(
         Diagnostic(
           ProfileRules.unknownPlaceholder, "the text does not contain {path}", at: form.span,
           help: "write it as \"{path}/main\""))
     }
-    validateForm(form, hasOtherBraces: leading.key == "address")
+    validateForm(form, hasOtherBraces: leading.key == ReferenceKeys.address.name)
   }
 
   /// Other braces are the program's own, as in JSON, unless they are placeholders of other references.

@@ -115,8 +115,9 @@ enum Effect: Sendable {
     switch self {
     case .outputs(let outputs): return Self.lack(of: outputs, on: node)
     case .netboot:
-      let keys: Set<String> = Set((siblings["netboot"]?.entries ?? []).map(\.key))
-      return siblings["power"] != nil && keys.isSubset(of: ["uuid", "serial"])
+      let keys: Set<String> = Set((siblings[NodeKeys.netboot]?.entries ?? []).map(\.key))
+      return siblings.contains(NodeKeys.power)
+        && keys.isSubset(of: [NetbootKeys.uuid.name, NetbootKeys.serial.name])
         ? nil : Self.lack(of: [.netboot], on: node)
     case .nixos(let instead):
       return node.isNixOS
@@ -185,13 +186,13 @@ enum Effect: Sendable {
           reason: "the node gets no cluster-config, and no service uses {node: role}", help: "remove it",
           isExpected: true)
     case .restart:
-      return siblings["restart"]?.scalarText == StartPolicy.Restart.no.rawValue
+      return siblings.explicitValue(of: StartKeys.restart)?.value == .no
         ? Lack(reason: "the service has `restart: no`", help: "remove it, or set `restart: on-failure`") : nil
     case .fileSystem:
-      return siblings["format"] == nil
+      return !siblings.contains(DiskContentKeys.format)
         ? Lack(reason: "there is no file system here", help: "remove it, or move it beside a `format`") : nil
     case .btrfs:
-      return siblings["format"]?.scalarText == "btrfs"
+      return siblings[DiskContentKeys.format]?.value == "btrfs"
         ? nil : Lack(reason: "it only works with btrfs", help: "remove it, or set `format: btrfs`")
     case .ownFlake: return Lack(reason: "the fleet has no `flake`", help: "remove it")
     case .fact, .command: return nil

@@ -62,7 +62,7 @@ extension NixOSDifference {
         instead:
           "set its `path`, or the `paths` of a certificate, and name these files in the module's options"),
       applies: { (use: Use) -> Bool in
-        let path: YAMLNode? = use.value["path"] ?? use.value["paths"]
+        let path: YAMLNode? = use.value[written: CredentialKeys.path] ?? use.value[CredentialKeys.paths]
         return use.service.existingUnit != nil && use.service.user == nil && path == nil
       }),
   ]

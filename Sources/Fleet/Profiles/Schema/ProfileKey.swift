@@ -168,10 +168,10 @@ extension ProfileKey.Place {
   fileprivate func files(of key: String) -> String {
     switch self {
     case .fleet: "fleet.yaml"
-    case .service where key == "service": "services/NAME.yaml"
+    case .service where key == ServiceKeys.service.name: "services/NAME.yaml"
     case .service: "services/NAME.yaml, or below override.SERVICE in the settings of a node"
-    case .node where ["node", "roles"].contains(key): "nodes/NAME.yaml"
-    case .node where key == "role": "roles/NAME.yaml"
+    case .node where [NodeKeys.node.name, NodeKeys.roles.name].contains(key): "nodes/NAME.yaml"
+    case .node where key == RoleKeys.role.name: "roles/NAME.yaml"
     case .node: "nodes/NAME.yaml, roles/NAME.yaml, or below defaults in fleet.yaml"
     case .reference: "in place of a value of a service, such as one of environment, command or files"
     case .settings: ".imagegen.yaml"

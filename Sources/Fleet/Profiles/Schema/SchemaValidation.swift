@@ -238,7 +238,7 @@ struct SchemaValidation {
       return validatePartialVariant(entries, schemas)
     }
     if present.count > 1 {
-      let isPort = present.allSatisfy { $0.key == "tcp" || $0.key == "udp" }
+      let isPort = present.allSatisfy { $0.key == PortKeys.tcp.name || $0.key == PortKeys.udp.name }
       let help = isPort ? "declare two ports, one for each protocol" : "remove one of them"
       report.add(
         Diagnostic(
