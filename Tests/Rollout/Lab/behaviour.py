@@ -169,6 +169,19 @@ class Table(LabCase):
             follow(release)
         self.settle(self.active, ALL)
 
+    def test_a_cancelled_stop_is_repeated(self):
+        # The dependant stops first. Its command replaces the waiting stop job of program, as an automatic restart can.
+        directory = "/run/systemd/system/requires-program.service.d"
+        self.on(f"mkdir {directory}; cat >{directory}/cancel.conf; touch /etc/table/cancel; systemctl daemon-reload",
+                text="[Service]\nExecStop=-+/bin/sh -c 'rm /etc/table/cancel && systemctl --no-block start program'\n")
+        self.addCleanup(self.on, f"rm -r {directory}; systemctl daemon-reload")
+        self.lab.next_version()
+        self.lab.edit("services/program.yaml", r"^\{", '{"limits": {"nofile": 4096}, ')
+        self.lab.deploy()
+        self.assertEqual(self.on("ls /etc/table"), "")
+        self.assertEqual(self.show("LimitNOFILE", ["program"]), {"program": "4096"})
+        self.settle(self.active, ALL)
+
     def test_a_release_whose_start_fails_goes_back(self):
         lab, before = self.lab, self.lab.versions()
         lab.next_version()

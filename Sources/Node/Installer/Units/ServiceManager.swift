@@ -9,6 +9,10 @@ final class ServiceManager {
   /// The timeout for a command that waits for no service.
   private static let baseTimeoutSeconds: Int = 180
   private static let cacheLifetimeMilliseconds: Int = 1000
+  /// How often a stop is tried. An automatic restart or a connection to a socket can cancel a stop job that is still waiting.
+  private static let stopAttempts: Int = 5
+  /// The exit status of systemctl when a job has failed or was cancelled.
+  private static let failedJobStatus: Int32 = 1
   private static var timedOutStatus: Int32 { -NodeErrno.timedOut.number }
 
   private let calls: any InstallerCalls
@@ -55,7 +59,12 @@ final class ServiceManager {
     cachedStatuses = [:]
     let command = wrapper + ["systemctl"] + (root == "/" ? [] : ["--root=" + root]) + arguments
     let timeout = (Self.baseTimeoutSeconds + extraSeconds) * 1000
-    return calls.run(command, input: [], outputLimit: 4096, milliseconds: timeout).status
+    var attemptsLeft = arguments.first == "stop" ? Self.stopAttempts : 1
+    while true {
+      let status = calls.run(command, input: [], outputLimit: 4096, milliseconds: timeout).status
+      attemptsLeft -= 1
+      if status != Self.failedJobStatus || attemptsLeft == 0 { return status }
+    }
   }
 
   /// Stops units whose files are gone, without systemctl's advice to reload first.
