@@ -117,10 +117,10 @@ import Testing
   }
 
   private static func toolHas(_ option: String, in verbs: [String]? = nil) -> Bool {
-    let commands = ToolTable.tool.allCommands.filter {
+    let commands = Tool.spec.allCommands.filter {
       verbs?.contains(String($0.name.prefix { $0 != " " })) ?? true
     }
-    let options = commands.flatMap(\.options) + (commands.isEmpty ? [] : ToolTable.tool.common)
+    let options = commands.flatMap(\.options) + (commands.isEmpty ? [] : Tool.spec.common)
     return option == "--help" || options.contains { "--" + $0.long == option }
   }
 

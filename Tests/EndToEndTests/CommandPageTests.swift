@@ -7,7 +7,7 @@ import Testing
 
 /// docs/reference/commands.md: the table behind `--help`.
 @Suite struct CommandPageTests {
-  private let tool = ToolTable.tool.shown
+  private let tool = Tool.spec.shown
 
   /// Options and placeholders become code, so that Markdown leaves them alone.
   private func prose(_ text: String) -> String {
@@ -79,7 +79,7 @@ import Testing
       rows(
         tool.common.map { option in
           option.long == "format"
-            ? OptionSpec("format", .one("FORMAT"), standard: "text", help: option.help) : option
+            ? OptionSpec("format", .one("FORMAT"), defaultValue: "text", help: option.help) : option
         } + ToolSpec.standardOptions))
     paragraphs += ["## Exit statuses"] + table("status", tool.exitStatus.map { ("\($0.status)", $0.meaning) })
     return paragraphs.joined(separator: "\n\n") + "\n"

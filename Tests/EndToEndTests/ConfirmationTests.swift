@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct ConfirmationTests {
   @Test func `every command with --yes accepts -y`() throws {
-    let commands = ToolTable.tool.allCommands.filter { $0.options.map(\.long).contains("yes") }
+    let commands = Tool.spec.allCommands.filter { $0.options.map(\.long).contains("yes") }
     #expect(Set(commands.map(\.name)).isSuperset(of: ["deploy", "boot arm", "power off", "disk replace"]))
     try Workplace.with { workplace in
       for command in commands {

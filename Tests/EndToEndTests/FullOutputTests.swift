@@ -1,8 +1,9 @@
-@testable import CommandLineKit
 import Host
-@testable import ImagegenCommands
 import Requirements
 import Testing
+
+@testable import CommandLineKit
+@testable import ImagegenCommands
 
 /// A result that cannot be written is no success.
 @Suite struct FullOutputTests {
@@ -72,7 +73,7 @@ import Testing
       }
       try place.require(
         "publish", "plasmacloud/node01", "--to", "pxe", "--kernel", "kernel", "--modules", "modules/6.1.0")
-      for command in ToolTable.tool.allCommands {
+      for command in Tool.spec.allCommands {
         let ways = try #require(Self.prints[command.name], "say in this file what \(command.name) prints")
         for way in ways + ["--help"] {
           let words = (command.name + " " + way).split(separator: " ").map(String.init)

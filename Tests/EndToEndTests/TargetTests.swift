@@ -1,8 +1,9 @@
-@testable import CommandLineKit
 import Host
-@testable import ImagegenCommands
 import Requirements
 import Testing
+
+@testable import CommandLineKit
+@testable import ImagegenCommands
 
 /// Every option that names a place to write to, against every kind of place: no file that was there is lost.
 @Suite struct TargetTests {
@@ -163,8 +164,8 @@ import Testing
 
   @Test func `every option is known to write or not`() {
     let common = Set(Self.words(of: ""))
-    for command in ToolTable.tool.allCommands {
-      let all = ToolTable.tool.options(of: command).map { "--" + $0.long } + command.operands.map(\.name)
+    for command in Tool.spec.allCommands {
+      let all = Tool.spec.options(of: command).map { "--" + $0.long } + command.operands.map(\.name)
       let writing = Self.writers.map(\.option).filter { $0.hasPrefix(command.name + " ") }
         .map { String($0.dropFirst(command.name.count + 1)) }.filter { !$0.contains(" ") }
       let known = common.union(Self.words(of: command.name)).union(writing)

@@ -132,7 +132,7 @@ struct HelpText {
   static func help(of option: OptionSpec) -> String {
     var text = option.help
     if case .many = option.value { text += "; repeatable" }
-    if let standard = option.standard { text += " (default: \(standard))" }
+    if let defaultValue = option.defaultValue { text += " (default: \(defaultValue))" }
     return text
   }
 

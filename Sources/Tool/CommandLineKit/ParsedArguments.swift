@@ -9,24 +9,27 @@ public struct ParsedArguments: Sendable {
   /// How many of them follow `--`; `nil` without that word.
   public internal(set) var operandsAfterDashes: Int?
   private let given: [String: [String]]
-  private let standards: [String: String]
+  private let defaults: [String: String]
 
   init(verb: String, operands: [String], given: [String: [String]], options: [OptionSpec]) {
     self.verb = verb
     self.operands = operands
     self.given = given
-    standards = options.reduce(into: [:]) { $0[$1.long] = $1.standard }
+    defaults = options.reduce(into: [:]) { $0[$1.long] = $1.defaultValue }
   }
 
-  /// Whether an option was given, flag or not.
-  public func flag(_ name: String) -> Bool { given[name] != nil }
+  /// Returns whether an option was given, with or without a value.
+  public func contains(_ option: OptionSpec) -> Bool { given[option.long] != nil }
 
-  /// The last value given for an option, else its default.
-  public func value(_ name: String) -> String? { given[name]?.last ?? standards[name] }
+  /// Returns the last value that was given for an option, and never its default.
+  public func givenValue(of option: OptionSpec) -> String? { given[option.long]?.last }
 
-  /// All values given for an option, in order; its default when there is none.
-  public func values(_ name: String) -> [String] {
-    given[name] ?? standards[name].map { [$0] } ?? []
+  /// Returns the last value that was given for an option, or else the default that the command declares for it.
+  public func value(of option: OptionSpec) -> String? { givenValue(of: option) ?? defaults[option.long] }
+
+  /// Returns all values that were given for an option in order, or else the default that the command declares for it.
+  public func values(of option: OptionSpec) -> [String] {
+    given[option.long] ?? defaults[option.long].map { [$0] } ?? []
   }
 }
 

@@ -50,7 +50,7 @@ extension ToolSpec {
     }
     if case .choice(let words) = option.value {
       if words.count < 2 { faults.append("option --\(option.long) of \(owner) leaves no choice") }
-      if let standard = option.standard, !words.contains(standard) {
+      if let defaultValue = option.defaultValue, !words.contains(defaultValue) {
         faults.append("the default of --\(option.long) in \(owner) is not one of its choices")
       }
     }

@@ -19,10 +19,10 @@ public enum Tool {
     unset(SudoPassword.variable)
     HostInterruption.passOn()
     let words = GivenWords.all
-    var tool = ToolTable.tool
+    var tool = spec
     tool.commit = commit
     if !isOptimised { tool.versionNote = "This build is not optimised; scripts/build makes one that is." }
-    switch SecretsCommand.formerReading(of: words) ?? tool.parse(words) {
+    switch SecretsCommand.parseFormerSpelling(words) ?? tool.parse(words) {
     case .help(let text), .version(let text):
       do throws(CommandFailure) { try Console.print(text) } catch {
         return WrittenFailure(command: "help", error).tell(asJSON: false)
@@ -36,8 +36,10 @@ public enum Tool {
       OfferedCommand.settle(beside: arguments)
       do {
         let session = try Session(arguments)
-        if arguments.under != nil || Session.lab != nil { try LabCommand.admit(session) }
-        return try await session.command.run(session)
+        if arguments.under != nil || Session.lab != nil { try LabGateway.admit(arguments, in: session) }
+        return try await session.command.parse(arguments, in: session).run(in: session).rawValue
+      } catch let exit as ForwardedExit {
+        return exit.status
       } catch {
         let failure = WrittenFailure(command: arguments.verb, CommandFailure(error))
         return failure.tell(asJSON: arguments.printedFormat == "json")

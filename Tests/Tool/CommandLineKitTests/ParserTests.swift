@@ -18,29 +18,31 @@ import Testing
       "-q", "--format", "json", "bake", "rye", "-o", "big", "--skip=a", "spelt", "--skip", "b", "-")
     #expect(arguments.verb == "bake")
     #expect(arguments.operands == ["rye", "spelt", "-"])
-    #expect(arguments.flag("quiet"))
-    #expect(!arguments.flag("all"))
-    #expect(arguments.value("oven") == "big")
-    #expect(arguments.value("format") == "json")
-    #expect(arguments.values("skip") == ["a", "b"])
+    #expect(arguments.contains(.quiet))
+    #expect(!arguments.contains(.all))
+    #expect(arguments.value(of: .oven) == "big")
+    #expect(arguments.value(of: .format) == "json")
+    #expect(arguments.values(of: .skip) == ["a", "b"])
   }
 
   @Test func `defaults, last values and unknown names`() throws {
     let arguments = try run("bake", "--format=json", "--format=text", "--oven=", "-aq")
-    #expect(arguments.value("format") == "text")
-    #expect(arguments.value("oven") == "")
-    #expect(arguments.flag("all") && arguments.flag("quiet"))
-    #expect(try run("bake").value("oven") == "oven")
-    #expect(try run("bake").values("oven") == ["oven"])
-    #expect(try !run("bake").flag("oven"))
-    #expect(try run("bake").values("skip") == [])
-    #expect(arguments.value("nothing") == nil)
+    #expect(arguments.value(of: .format) == "text")
+    #expect(arguments.value(of: .oven) == "")
+    #expect(arguments.contains(.all) && arguments.contains(.quiet))
+    #expect(try run("bake").value(of: .oven) == "oven")
+    #expect(try run("bake").values(of: .oven) == ["oven"])
+    #expect(try !run("bake").contains(.oven))
+    #expect(try run("bake").givenValue(of: .oven) == nil)
+    #expect(try run("bake", "-o", "big").value(of: .oven.withHelp("another text")) == "big")
+    #expect(try run("bake").values(of: .skip) == [])
+    #expect(arguments.value(of: OptionSpec("undeclared", help: "no command has it")) == nil)
   }
 
   @Test func `two dashes end the options, and values may look like options`() throws {
     #expect(try run("bake", "a", "--", "-x", "--all", "--").operands == ["a", "-x", "--all", "--"])
-    #expect(try run("bake", "-o-a", "--skip", "--all").values("skip") == ["--all"])
-    #expect(try run("bake", "-oé", "ü").value("oven") == "é")
+    #expect(try run("bake", "-o-a", "--skip", "--all").values(of: .skip) == ["--all"])
+    #expect(try run("bake", "-oé", "ü").value(of: .oven) == "é")
     #expect(try run("--", "bake").verb == "bake")
     #expect(try run("bake", "", "x").operands == ["", "x"])
   }
@@ -185,7 +187,7 @@ import Testing
           else {
             return false
           }
-          return arguments.operands == ["a\(index)", "b"] && arguments.value("oven") == "o\(index)"
+          return arguments.operands == ["a\(index)", "b"] && arguments.value(of: .oven) == "o\(index)"
         }
       }
       for await isRight in group { #expect(isRight) }
@@ -229,7 +231,7 @@ import Testing
           options: [
             OptionSpec("one", short: "q", help: "1"), OptionSpec("one", short: "é", help: "2"),
             OptionSpec("B", help: ""),
-            OptionSpec("pick", .choice(["p"]), standard: "r", help: "p"),
+            OptionSpec("pick", .choice(["p"]), defaultValue: "r", help: "p"),
           ], examples: []),
         CommandSpec("a", summary: "s", examples: [.init("x y", "z")]),
       ], common: [OptionSpec("quiet", short: "q", help: "q")], exitStatus: [.init(1, "a"), .init(1, "b")])

@@ -1,5 +1,16 @@
 import CommandLineKit
 
+extension OptionSpec {
+  static let all: OptionSpec = .init("all", short: "a", help: "bake all loaves")
+  static let oven: OptionSpec = .init(
+    "oven", short: "o", .one("DIR"), defaultValue: "oven", help: "the oven's folder")
+  static let skip: OptionSpec = .init(
+    "skip", .many("RULE"), help: "rule not to follow [none]: it's up to you")
+  static let format: OptionSpec = .init(
+    "format", .choice(["text", "json"]), defaultValue: "text", help: "how to write")
+  static let quiet: OptionSpec = .init("quiet", short: "q", help: "say less")
+}
+
 /// A program with everything a table can hold, and texts that shells and troff would misread.
 let sample = ToolSpec(
   name: "baker", version: "1.2.3", summary: "bake bread by recipe",
@@ -15,9 +26,9 @@ let sample = ToolSpec(
         """,
       usage: "LOAF... | --all", operands: [OperandSpec("LOAF", .any, help: "a loaf's name")],
       options: [
-        OptionSpec("all", short: "a", help: "bake all loaves"),
-        OptionSpec("oven", short: "o", .one("DIR"), standard: "oven", help: "the oven's folder"),
-        OptionSpec("skip", .many("RULE"), help: "rule not to follow [none]: it's up to you"),
+        .all,
+        .oven,
+        .skip,
       ],
       examples: [
         .init("baker bake rye --oven big", "bake one loaf in the big oven"),
@@ -36,7 +47,7 @@ let sample = ToolSpec(
       examples: [.init("baker sell rye", "sell one loaf")]),
   ],
   common: [
-    OptionSpec("format", .choice(["text", "json"]), standard: "text", help: "how to write"),
-    OptionSpec("quiet", short: "q", help: "say less"),
+    .format,
+    .quiet,
   ],
   exitStatus: [.init(0, "everything was baked"), .init(2, "the command line is wrong")])
