@@ -23,7 +23,7 @@ import Testing
   }
 
   @Test func hasCases() throws {
-    #expect(GoldenCase.all.count >= 120)
+    #expect(GoldenCase.all.count >= 497)
   }
 
   /// The fleet that all cases differ from is right: whatever is found in a case is the case's doing.
