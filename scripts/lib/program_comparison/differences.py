@@ -11,7 +11,8 @@ SHOWN_COLUMNS = 240
 # Each mask has a pattern of command lines, a pattern of streams and paths, and the pattern of what to hide there.
 MASKS = [
     (r"--version", r"standard output", rb" \(commit [^)]*\)|This build is not optimised.*\n"),
-    (r"", r"", rb"(?<=/tmp/)(imagegen[a-z-]*)[-.][A-Za-z0-9]{6}\b"),
+    # The names of temporary directories, and the numbers of connections that are opened in parallel.
+    (r"", r"", rb"(?<=/tmp/imagegen)[a-z-]*[-.][A-Za-z0-9]{6}\b(/\d+\b)?"),
 ]
 
 
@@ -19,7 +20,8 @@ def mask(line: str, place: str, content: bytes) -> bytes:
     for lines, places, hidden in MASKS:
         if re.search(lines, line) and re.search(places, place):
             content = re.sub(hidden, b"", content)
-    return content
+    # Nodes are asked in parallel, so the calls that the part `options` records have no order.
+    return b"\n".join(sorted(content.split(b"\n"))) if place == "calls" else content
 
 
 def describe_differences(line: str, old: Result, new: Result) -> Iterator[str]:

@@ -4,17 +4,19 @@ import dataclasses
 import itertools
 import re
 import shlex
+import stat
 import tomllib
 from collections.abc import Iterator
 from typing import NamedTuple
 
 from . import keys
-from .files import DATA, REPOSITORY, Tree, read_inputs
+from .files import DATA, REPOSITORY, Entry, Tree, read_inputs
 from .interface import SHOW_HIDDEN, list_commands
 from .sandbox import ComparisonError
 from .scenario import COMMIT_ALL, Baseline, Scenario
 
 TABLES = tomllib.loads((DATA / "options.toml").read_text())
+STORED_FILES = REPOSITORY / "Tests/Compatibility/recorded/1e6b610a/stored.tar.xz"
 INVALID_VALUE = "not/valid !"
 COMMON_OPTIONS = ("--profiles", "--out", "--secrets", "--identity", "--format", "--jobs", "--quiet", "--color")
 # A word of zsh's _arguments, such as '(--jobs -j)--jobs=[help]:N:action'.
@@ -25,6 +27,8 @@ case "${0##*/} $1" in "ssh -G") exec /usr/bin/ssh "$@" ;; esac
 printf '%s\\n' "${0##*/} $*" >>/tmp/files/calls
 exit 255
 """
+# This one accepts the connection, so that it also records what imagegen would run on the node.
+ANSWERING_SSH = STAND_IN.replace("exit 255", 'case $1 in -f | -O) exit 0 ;; esac\nexit 1')
 
 
 class Option(NamedTuple):
@@ -66,7 +70,8 @@ def make_scenarios(baseline: Baseline) -> Iterator[Scenario]:
         options = list(read_options(command, completions))
         require_all_options(command, options, baseline)
         lines = [*vary_operands(usual), *vary_options(usual, options)]
-        yield Scenario(command, list(dict.fromkeys(map(str, lines))), files, resets_files=True)
+        inputs = files | {"bin/ssh": keys.make_file(ANSWERING_SSH)} if command in TABLES["connected"] else files
+        yield Scenario(command, list(dict.fromkeys(map(str, lines))), inputs, resets_files=True)
         if command not in TABLES["without-pairs"]:
             lines = list(make_pairs(usual, [option for option in options if is_own_long_option(option)]))
             yield Scenario(f"{command}/pairs", list(dict.fromkeys(map(str, lines))), files, resets_files=True)
@@ -75,6 +80,7 @@ def make_scenarios(baseline: Baseline) -> Iterator[Scenario]:
 def prepare_project(baseline: Baseline) -> Tree:
     files = keys.BASE | keys.make_fleet(keys.UNCHANGED_KEY, keys.UNCHANGED_KEY.example, "nixos", "profiles/shop")
     files |= read_inputs(REPOSITORY / "Tests/Compatibility/units", "work/units")
+    files["work/stored.tar.xz"] = Entry(stat.S_IFREG | 0o644, STORED_FILES.read_bytes())
     files |= {f"bin/{name}": keys.make_file(STAND_IN) for name in TABLES["stand-ins"]}
     return baseline.load_record(Scenario("project", [], files, [*TABLES["preparation"], COMMIT_ALL, "rm -f ../calls"])).files
 
