@@ -11,7 +11,7 @@ enum PeerListCheck {
     for entry in trees.compactMap({ $0 }).flatMap(\.entries) where entry.value["each"] != nil {
       var evaluation = evaluation
       guard let given = actual.first(where: { $0.name.value.description == entry.key }),
-        let expected = evaluation.text(entry.value), given.value.value != expected.value
+        let expected = evaluation.evaluateText(entry.value), given.value.value != expected.value
       else { continue }
       let separator = entry.value["join"]?.scalarText ?? ","
       let wanted = parts(expected.value, separator)

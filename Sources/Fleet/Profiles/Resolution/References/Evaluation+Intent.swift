@@ -133,7 +133,7 @@ extension Evaluation {
     default:
       let value = YAMLNode(content: .scalar(word, isPlain: true), span: span)
       var trial = self
-      return trial.text(
+      return trial.evaluateText(
         YAMLNode(content: .mapping([YAMLEntry(key: key, keySpan: span, value: value)]), span: span))
         != nil
     }

@@ -10,10 +10,8 @@ extension Evaluation {
       return requireSingleNumber(of: port, for: "a probe or a step", at: span) ? port : nil
     }
     let known = service.ports.map(\.name.value.description)
-    add(
-      Diagnostic(
-        ProfileRules.unknownReference, "\(service.name.value) has no port named \(name)", at: span,
-        help: Self.suggestion(for: name.description, among: known, declaredUnder: ServiceKeys.ports.name)))
+    let written = Sourced(name.description, .profile(span))
+    reportUnknown("port", named: written, known: known, declaredUnder: ServiceKeys.ports)
     return nil
   }
 

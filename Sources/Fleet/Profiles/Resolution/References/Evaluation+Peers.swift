@@ -19,7 +19,7 @@ extension Evaluation {
     guard let form = node[ReferenceKeys.eachFormat], let portNode = node[written: ReferenceKeys.eachPort],
       let portName = portNode.value(as: ReferenceKeys.eachPort.grammar)
     else { return nil }
-    let network = node[written: ReferenceKeys.over].flatMap { text($0) }.flatMap { over in
+    let network = node[written: ReferenceKeys.over].flatMap { evaluateText($0) }.flatMap { over in
       Name(over.value).map { Sourced($0, over.origin) }
     }
     let isOthersOnly = node[ReferenceKeys.except]?.value == "self"
@@ -87,9 +87,9 @@ extension Evaluation {
       add(
         Diagnostic(
           ProfileRules.unknownReference, "\(service) has no port named \(port.value)", at: portNode.span,
-          help: Self.suggestion(
+          help: Self.suggestName(
             for: port.value.description, among: (context.ports[service] ?? [:]).keys.map(\.description),
-            declaredUnder: "ports")))
+            declaredUnder: ServiceKeys.ports)))
       return nil
     }
     if Reference.form(form.value, has: "port"),
@@ -98,7 +98,7 @@ extension Evaluation {
       return nil
     }
     if self.service.references[service] == nil { self.service.references[service] = [] }
-    var words = names(of: peer)
+    var words = makePlaceholderValues(for: peer)
     words.port = declared.number.value.description
     let needsName = Reference.form(form.value, has: "host") || Reference.form(form.value, has: "fqdn")
     let needsAddress = Reference.form(form.value, has: "address")
@@ -111,7 +111,7 @@ extension Evaluation {
       return nil
     }
     if let network, let bound = declared.network, network.value != bound.value {
-      _ = unreachable(
+      reportUnreachable(
         "port \(port.value) of \(service) listens in network \(bound.value), not in \(network.value)",
         at: network.span ?? portNode.span, help: "remove `over`")
       return nil
@@ -119,7 +119,7 @@ extension Evaluation {
     let wanted = (network ?? requiredNetwork(for: declared, on: peer))?.value
     let shared = commonNetwork(with: peer, wanted: wanted)
     guard let common = shared ?? publicNetwork(of: peer, wanted: wanted) else {
-      _ = unreachable(
+      reportUnreachable(
         """
         \(peer.name.value) and \(entry.name.value) \
         \(wanted.map { "are not both in network \($0)" } ?? "have no common network")
@@ -127,7 +127,7 @@ extension Evaluation {
         at: form.span ?? portNode.span, help: helpForReaching(peer, wanted: wanted))
       return nil
     }
-    guard isOpen(declared, of: service, to: peer, over: wanted, at: portNode),
+    guard requireAccess(to: declared, of: service, on: peer, over: wanted, at: portNode),
       shared != nil || isOpenToInternet(declared, of: service, on: peer, at: portNode)
     else { return nil }
     if let address = common.address {
@@ -138,7 +138,7 @@ extension Evaluation {
     } else if needsAddress
       || (common.network.names.value == .hostsFile && peer.name.value != entry.name.value)
     {
-      _ = unreachable(
+      reportUnreachable(
         "\(entry.name.value) cannot know the address of \(peer.name.value) in network \(common.network.name.value)",
         at: form.span ?? portNode.span,
         help: "give \(peer.name.value) a fixed address there"
@@ -157,7 +157,7 @@ extension Evaluation {
     if needsName, common.network.names.value == .dns, common.network.dns.isEmpty, common.network.isManaged,
       shared != nil
     {
-      _ = unreachable(
+      reportUnreachable(
         """
         cannot resolve the name of \(peer.name.value): network \(common.network.name.value) uses DNS \
         for names but has no DNS servers
@@ -190,23 +190,24 @@ extension Evaluation {
   private mutating func name(_ peer: NodeEntry, in network: Sourced<Name>, at span: Span) -> Bool {
     guard let other = peerNetworks.updateValue(network, forKey: peer.name.value), other.value != network.value
     else { return true }
-    _ = unreachable(
+    reportUnreachable(
       "the name of \(peer.name.value) cannot lead to both network \(other.value) and network \(network.value)",
       at: span,
       help: "use {address} instead of the name")
     return false
   }
 
-  /// Other nodes reach neither a port on the loopback interface nor one that the firewall closes.
-  mutating func isOpen(
-    _ port: Port, of service: Name, to peer: NodeEntry, over network: Name?, at node: YAMLNode
+  /// Returns whether this node may connect to a peer's port, and reports one that is closed or on the loopback interface.
+  @discardableResult
+  mutating func requireAccess(
+    to port: Port, of service: Name, on peer: NodeEntry, over network: Name?, at node: YAMLNode
   ) -> Bool {
     guard peer.name.value != entry.name.value else { return true }
     let isClosed = peer.hasFirewall && port.scopes.allSatisfy { $0.value == .local }
     guard port.isLoopback || isClosed else {
       return isAmongSources(port, of: service, on: peer, over: network, at: node)
     }
-    _ = unreachable(
+    reportUnreachable(
       port.isLoopback
         ? "port \(port.name.value) of \(service) only accepts connections from its own node"
         : "the firewall closes port \(port.name.value) of \(service) to other nodes",

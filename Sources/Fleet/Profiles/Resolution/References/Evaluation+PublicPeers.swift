@@ -17,7 +17,7 @@ extension Evaluation {
     if !peer.hasFirewall || port.isForClients || port.sources.contains(where: { !$0.value.base.isPrivate }) {
       return true
     }
-    _ = unreachable(
+    reportUnreachable(
       "the firewall closes port \(port.name.value) of \(service) to \(entry.name.value), which reaches \(peer.name.value) over the internet",
       at: node.span,
       help:

@@ -70,8 +70,9 @@ extension Evaluation {
           at: word.span,
           help: context.fleet.secrets[name] != nil
             ? "add `\(name): {secret: \(name)}` to the service's credentials"
-            : Evaluation.suggestion(
-              for: "\(name)", among: credentialPaths.keys.map(\.description), declaredUnder: "credentials")
+            : Evaluation.suggestName(
+              for: "\(name)", among: credentialPaths.keys.map(\.description),
+              declaredUnder: ServiceKeys.credentials)
         ))
       return nil
     }

@@ -36,7 +36,7 @@ extension Evaluation {
       let network = commonNetwork(with: peer, wanted: wanted)?.network.name.value, !admitted.contains(network)
     else { return true }
     let alternative = admitted.first.map { "write `over: \($0)`, or " } ?? ""
-    _ = unreachable(
+    reportUnreachable(
       "the firewall closes port \(port.name.value) of \(service) to \(entry.name.value) in network \(network)",
       at: node.span,
       help: alternative + "add `peers` or the address of \(entry.name.value) there to the port's `from`")

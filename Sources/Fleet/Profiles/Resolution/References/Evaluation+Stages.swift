@@ -12,7 +12,7 @@ extension Evaluation {
   /// Replaces the references in the service's `posture`, and records each fact for `{posture: …}`.
   mutating func evaluatePosture(in tree: YAMLNode) {
     for (name, node) in tree.namedEntries(in: ServiceKeys.posture) {
-      if let value = text(node) { posture[name.value.description] = value }
+      if let value = evaluateText(node) { posture[name.value.description] = value }
     }
   }
 

@@ -21,7 +21,7 @@ enum CommandResolution {
         checkThatServiceSets(variable, using: &evaluation)
         words.append(CommandWord(Sourced(.variable(variable.value), node.origin)))
       } else {
-        words += evaluation.arguments(node).map { CommandWord($0.map(CommandWord.Content.text)) }
+        words += evaluation.evaluateArguments(node).map { CommandWord($0.map(CommandWord.Content.text)) }
       }
     }
     return words
@@ -83,7 +83,7 @@ enum CommandResolution {
   ) -> [Sourced<String>] {
     let written = tree[key]?.elements ?? []
     evaluation.checkSecretPaths(inCommand: written)
-    let words = written.flatMap { evaluation.arguments($0) }
+    let words = written.flatMap { evaluation.evaluateArguments($0) }
     if let first = words.first, !first.value.hasPrefix("/"), evaluation.service.container == nil {
       evaluation.add(
         Diagnostic(

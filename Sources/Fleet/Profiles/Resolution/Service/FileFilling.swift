@@ -41,7 +41,7 @@ struct FileFilling {
     var filling: FileFilling = FileFilling()
     for entry in entries.sorted(by: { $0.key.utf8.count > $1.key.utf8.count }) {
       evaluation.checkSecretPath(filling: entry, into: text.value)
-      filling.add(entry, evaluation.content(quotingScalars(in: entry.value)))
+      filling.add(entry, evaluation.evaluateContent(quotingScalars(in: entry.value)))
     }
     let filled: String = filling.filled(Array(text.value.utf8))
     for finding in filling.report.diagnostics { evaluation.add(finding) }

@@ -137,8 +137,9 @@ enum FileResolution {
             at: entry.value.span))
         return nil
       }
-      return evaluation.content(entry.value).map(ConfigurationFile.Content.toml)
-    case FileKeys.json.name: return evaluation.content(entry.value).map(ConfigurationFile.Content.json)
+      return evaluation.evaluateContent(entry.value).map(ConfigurationFile.Content.toml)
+    case FileKeys.json.name:
+      return evaluation.evaluateContent(entry.value).map(ConfigurationFile.Content.json)
     case FileKeys.source.name:
       return template.sourceTexts[name].map { .text(Sourced($0.text, entry.value.origin)) }
     case FileKeys.env.name:
@@ -147,7 +148,7 @@ enum FileResolution {
     case FileKeys.builtin.name: return node[FileKeys.builtin].map { .text($0.map(\.text)) }
     default:
       checkText(entry, ofFile: name, using: &evaluation)
-      return evaluation.text(entry.value).map(ConfigurationFile.Content.text)
+      return evaluation.evaluateText(entry.value).map(ConfigurationFile.Content.text)
     }
   }
 

@@ -60,7 +60,7 @@ enum HealthResolution {
     probe.headers = resolveHeaders(ofProbe: node, using: &evaluation)
     if let port = node[ProbeKeys.tcp] ?? node[ProbeKeys.dns] {
       probe.address =
-        evaluation.text(of: ProbeKeys.address, in: node).flatMap { IPAddress($0.value) }
+        evaluation.evaluateText(of: ProbeKeys.address, in: node).flatMap { IPAddress($0.value) }
         ?? evaluation.boundAddress(ofPort: port.value)
     }
     return probe
@@ -79,14 +79,15 @@ enum HealthResolution {
     } else if let name = node[ProbeKeys.dns] {
       guard let port = evaluation.requirePortNumber(named: name, in: node) else { return nil }
       kind = .dns(
-        port: port, name: evaluation.text(of: ProbeKeys.name, in: node)?.value ?? "",
-        answer: evaluation.text(of: ProbeKeys.answer, in: node).flatMap { IPAddress($0.value) })
+        port: port, name: evaluation.evaluateText(of: ProbeKeys.name, in: node)?.value ?? "",
+        answer: evaluation.evaluateText(of: ProbeKeys.answer, in: node).flatMap { IPAddress($0.value) })
     } else if let command = node[ProbeKeys.command] {
       evaluation.checkSecretPaths(inCommand: command.elements)
       // A container's launcher runs the command inside the container.
       let launcher = evaluation.service.container.map { [$0.launcher.description, "probe"] } ?? []
       kind = .command(
-        launcher.map { Sourced($0, command.origin) } + command.elements.compactMap { evaluation.text($0) })
+        launcher.map { Sourced($0, command.origin) }
+          + command.elements.compactMap { evaluation.evaluateText($0) })
     } else {
       return nil
     }
@@ -99,19 +100,19 @@ enum HealthResolution {
   ) -> Health.Probe? {
     guard let port = evaluation.requirePortNumber(named: name, in: node) else { return nil }
     let isSecure = node.contains(ProbeKeys.https)
-    let explicitHost = evaluation.text(of: ProbeKeys.host, in: node).map {
+    let explicitHost = evaluation.evaluateText(of: ProbeKeys.host, in: node).map {
       IPAddress($0.value)?.bracketed ?? $0.value
     }
     let host = explicitHost ?? evaluation.ownHost(forPort: name.value)
     if isSecure, explicitHost == nil {
       checkThatGivenCertificatesCover(host, at: node.span, using: &evaluation)
     }
-    let path = (evaluation.text(of: ProbeKeys.path, in: node) ?? ProbeKeys.path.defaultValue).value
+    let path = (evaluation.evaluateText(of: ProbeKeys.path, in: node) ?? ProbeKeys.path.defaultValue).value
     let url = "\(isSecure ? "https" : "http")://\(host):\(port.value)\(path)"
     let fields = (node[ProbeKeys.json]?.entries ?? []).map {
-      (key: $0.key, value: evaluation.text($0.value)?.value ?? "")
+      (key: $0.key, value: evaluation.evaluateText($0.value)?.value ?? "")
     }
-    let body = evaluation.text(of: ProbeKeys.body, in: node)?.value
+    let body = evaluation.evaluateText(of: ProbeKeys.body, in: node)?.value
     var probe = Health.Probe(
       kind: .http(url: Sourced(url, node.origin), secure: isSecure, fields: fields, body: body),
       origin: node.origin,
@@ -164,7 +165,7 @@ enum HealthResolution {
             ProfileRules.contradiction, "\(entry.key) and \(first.name) are the same header",
             at: entry.keySpan,
             help: "remove one of the two"))
-      } else if let value = evaluation.text(entry.value, checkedAgainst: Grammar.headerValue) {
+      } else if let value = evaluation.evaluateText(entry.value, checkedAgainst: Grammar.headerValue) {
         headers.append((entry.key, value))
       }
     }

@@ -32,7 +32,7 @@ enum PortResolution {
         continue
       }
       guard evaluation.requireSingleNumber(of: port, for: "a socket", at: span),
-        let address = evaluation.socketAddress(of: port, at: span)
+        let address = evaluation.chooseSocketAddress(for: port, at: span)
       else { continue }
       // NixOS leaves a socket unit that has changed as it is, but it replaces one that has another name.
       let suffix = evaluation.isNixOS ? "-" + address.filter { $0 != "[" && $0 != "]" } : ""
@@ -49,7 +49,7 @@ enum PortResolution {
   ) -> Port? {
     for transport in Port.TransportProtocol.allCases {
       let key = transport == .tcp ? PortKeys.tcp : PortKeys.udp
-      guard let written = node[written: key], let text = evaluation.text(written) else { continue }
+      guard let written = node[written: key], let text = evaluation.evaluateText(written) else { continue }
       guard let range = key.grammar.parse(text.value) else {
         // Validation has reported a number that is written out, but it cannot see the value of a reference.
         if written.scalarText == nil {

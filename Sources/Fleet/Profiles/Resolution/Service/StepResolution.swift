@@ -16,23 +16,18 @@ enum StepResolution {
       return nil
     }
     let (to, address) = (node[JoinKeys.to], node[JoinKeys.address])
-    guard let path = evaluation.text(of: JoinKeys.post, in: node), let json = node[JoinKeys.json],
+    guard let path = evaluation.evaluateText(of: JoinKeys.post, in: node), let json = node[JoinKeys.json],
       let leaderPort = evaluation.requirePort(named: to.value, at: to.span ?? node.span),
       let peerPort = evaluation.requirePort(named: address.value, at: address.span ?? node.span)
     else { return nil }
     checkThatNodeReachesLeader(
       of: group, at: leaderPort, writtenAt: node[written: JoinKeys.to] ?? node, using: &evaluation)
-    let body = evaluation.content(json) ?? .table([], json.origin)
-    let ownAddress = evaluation.chooseOwnAddress(for: peerPort)
-    if ownAddress == nil {
-      _ = evaluation.unreachable(
-        "\(evaluation.lack(of: evaluation.entry)) for port \(address.value)", at: address.span ?? node.span)
-    }
+    let body = evaluation.evaluateContent(json) ?? .table([], json.origin)
+    let ownEndpoint = evaluation.requireOwnEndpoint(for: peerPort, at: address.span ?? node.span)
     var step = JoinStep(
       moment: node[JoinKeys.when], path: path, leaderPort: leaderPort.number,
       leaderURL: makeLeaderURL(of: group, port: leaderPort, in: tree, for: evaluation),
-      raftAddress: Sourced(
-        "\(ownAddress?.bracketed ?? "0.0.0.0"):\(peerPort.number.value)", peerPort.number.origin),
+      raftAddress: Sourced(ownEndpoint ?? "0.0.0.0:\(peerPort.number.value)", peerPort.number.origin),
       body: body, accepted: node[JoinKeys.ok], alreadyMember: node[JoinKeys.member],
       retry: decodeRetryPolicy(ofStep: node),
       healthTimeout: node[RequestKeys.healthTimeout], group: group.name.value)
@@ -45,11 +40,11 @@ enum StepResolution {
   static func resolveSetup(in tree: YAMLNode, using evaluation: inout Evaluation) -> SetupStep? {
     guard let node = tree[ServiceKeys.setup] else { return nil }
     let portName = node[SetupKeys.port]
-    guard let path = evaluation.text(of: SetupKeys.post, in: node), let json = node[SetupKeys.json],
+    guard let path = evaluation.evaluateText(of: SetupKeys.post, in: node), let json = node[SetupKeys.json],
       let port = evaluation.requirePortNumber(named: portName, in: node)
     else { return nil }
     var step = SetupStep(
-      port: port, path: path, body: evaluation.content(json) ?? .table([], json.origin),
+      port: port, path: path, body: evaluation.evaluateContent(json) ?? .table([], json.origin),
       accepted: node[SetupKeys.ok],
       alreadyDone: node[SetupKeys.done], retry: decodeRetryPolicy(ofStep: node),
       healthTimeout: node[RequestKeys.healthTimeout])
@@ -88,11 +83,11 @@ enum StepResolution {
     else { return }
     if evaluation.commonNetwork(with: leader, wanted: port.network?.value) == nil {
       let cause = port.network.map { "are not both in network \($0.value)" } ?? "have no common network"
-      _ = evaluation.unreachable(
+      evaluation.reportUnreachable(
         "\(evaluation.entry.name.value) and its leader \(leader.name.value) \(cause)", at: node.span)
     } else {
       let network = evaluation.requiredNetwork(for: port, on: leader)?.value
-      _ = evaluation.isOpen(port, of: group.service.value, to: leader, over: network, at: node)
+      evaluation.requireAccess(to: port, of: group.service.value, on: leader, over: network, at: node)
     }
   }
 

@@ -45,7 +45,9 @@ enum VariableResolution {
   ) -> [EnvironmentEntry] {
     entries.compactMap { entry in
       evaluation.checkSecretPath(entry.value, named: entry.key, kind)
-      guard let name = VariableName(entry.key), let value = evaluation.text(entry.value) else { return nil }
+      guard let name = VariableName(entry.key), let value = evaluation.evaluateText(entry.value) else {
+        return nil
+      }
       return EnvironmentEntry(
         name: Sourced(name, entry.origin), value: value, isLiteral: entry.value.isLiteral)
     }
