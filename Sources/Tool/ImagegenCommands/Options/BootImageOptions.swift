@@ -60,7 +60,7 @@ struct BootImageOptions {
   /// Throws a usage error unless `--server` is an address or a host name, as it goes into dnsmasq's configuration.
   func validateServer() throws(CommandFailure) {
     guard let server, IPAddress(server) == nil else { return }
-    let parts: [Substring] = server.split(separator: ":", omittingEmptySubsequences: false)
+    let parts = server.split(separator: ":", omittingEmptySubsequences: false)
     let isHost: Bool =
       !parts[0].isEmpty && (IPAddress(String(parts[0])) != nil || parts[0].contains(where: \.isLetter))
       && parts[0].allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) || ".-".contains($0) }

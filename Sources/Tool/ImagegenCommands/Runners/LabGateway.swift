@@ -41,7 +41,7 @@ enum LabGateway {
   /// Throws if this process runs in a lab of another fleet, where none of the selected nodes could be reached.
   static func requireHosts(of part: FleetSelection.Part) throws {
     guard let lab = Session.lab, let own = lab.fleet else { return }
-    let name: String = "\(part.context.fleet.name.value)"
+    let name = "\(part.context.fleet.name.value)"
     guard own != name, !part.nodes.contains(where: lab.hosts.contains) else { return }
     throw CommandFailure(
       status: .findings, message: "the lab runs the fleet \(own), and not \(name)",
@@ -56,14 +56,14 @@ enum LabGateway {
   static func fetchAndBuild(
     with build: BuildOptions, offersPackages: Bool, skipsBuildSteps: Bool = false, in session: Session
   ) throws {
-    let fleet: String = try session.ownLab.requireUp()
+    let fleet = try session.ownLab.requireUp()
     guard
       let selection = try? FleetSelection(profiles: session.profiles, fleet: fleet, places: session.places),
       let part = selection.parts.first
     else { return }
     if offersPackages { try offerPackages(for: part, in: session) }
     let settings = build.makeSettings(in: session, skipsBuildSteps: skipsBuildSteps)
-    let report: Report = try BuildSteps(part: part, settings: settings).run()
+    let report = try BuildSteps(part: part, settings: settings).run()
     guard report.hasErrors else {
       // The report belongs to the command in the lab.
       for warning in report.diagnostics { Console.say("warning: \(warning.message)\n") }
@@ -76,8 +76,8 @@ enum LabGateway {
 
   /// Downloads the packages that the lab's hosts need, so that their apt can install them.
   private static func offerPackages(for part: FleetSelection.Part, in session: Session) throws {
-    let lab: Lab = session.ownLab
-    let nodes: [Node] = lab.hosts.compactMap { FleetLoading.node($0, in: part.context).value?.node }
+    let lab = session.ownLab
+    let nodes = lab.hosts.compactMap { FleetLoading.node($0, in: part.context).value?.node }
     try LabStart(
       lab, fleet: part.context.fleet, nodes: nodes, chosen: lab.hosts, profiles: part.context.profiles.folder,
       tell: session.tell

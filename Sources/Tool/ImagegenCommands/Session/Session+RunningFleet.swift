@@ -8,7 +8,7 @@ internal import Pipeline
 internal import Profiles
 
 extension Session {
-  /// The commands that messages about a fleet offer.
+  /// Returns the commands that messages about a fleet offer.
   ///
   /// - Parameters:
   ///   - verb: The present name of this command, if it was typed in a former way.
@@ -23,7 +23,7 @@ extension Session {
       persistentOptions: decisions)
   }
 
-  /// The warnings that `check` has for the same nodes.
+  /// Returns the warnings that `check` has for the same nodes.
   func warnings(of selection: FleetSelection) throws(CommandFailure) -> Report {
     try selection.findings(secrets: secrets, out: out).only(.warning)
   }
@@ -31,6 +31,8 @@ extension Session {
   /// The log for the progress of a rollout.
   var progressLog: ProgressLog { makeProgressLog(isTimed: false) }
 
+  /// Returns a log for the progress of a rollout, which is silent with `--quiet` or JSON.
+  ///
   /// - Parameter isTimed: Whether each line begins with the seconds since now.
   func makeProgressLog(isTimed: Bool) -> ProgressLog {
     let isShown = !isQuiet && format == .text

@@ -64,7 +64,7 @@ struct BuildCommand: Command {
   }
 
   nonisolated(nonsending) func run(in session: Session) async throws -> ExitStatus {
-    let selection = try nodes.select(in: session.profiles, places: session.places)
+    let selection = try nodes.loadFleets(in: session)
     var report = selection.report
     var built = 0
     if !report.hasErrors {
@@ -104,7 +104,7 @@ struct BuildCommand: Command {
   /// Logs where the results of a fleet are, what they lack, and what to do next.
   private func logSummary(of outcome: FleetBuild.Outcome, for part: FleetSelection.Part, in session: Session)
   {
-    let secrets: SecretOmissions = outcome.secrets
+    let secrets = outcome.secrets
     let fleet = part.context.fleet.name.value
     let count = part.nodes.count
     session.tell(
@@ -138,7 +138,7 @@ struct BuildCommand: Command {
   private func tabulateOutputs(_ outputs: Set<Output>, of part: FleetSelection.Part, in session: Session)
     -> String
   {
-    let fleet: String = "\(session.out)/\(part.context.fleet.name.value)"
+    let fleet = "\(session.out)/\(part.context.fleet.name.value)"
     let node: String = "\(fleet)/\(part.nodes.count == 1 ? "\(part.nodes[0])" : "NODE")"
     let found: [[String]] = OutputLocation.locations(of: outputs).map {
       [$0.title, $0.path(fleetDirectory: fleet, nodeDirectory: node)]
@@ -150,7 +150,7 @@ struct BuildCommand: Command {
   private func suggestNextCommand(for outputs: Set<Output>, of part: FleetSelection.Part, in session: Session)
     -> String?
   {
-    let fleet: Name = part.context.fleet.name.value
+    let fleet = part.context.fleet.name.value
     let nodes: [String] = part.isByName ? part.nodes.map { "\(fleet)/\($0)" } : ["\(fleet)"]
     let command = { (verb: String, options: [String]) in
       "`\(session.suggestions(part, verb: verb, words: nodes + options).retry)`"

@@ -243,7 +243,7 @@ struct InitCommand: Command {
   /// Adds the services for a domain or a backup to an existing fleet, and prints the next steps.
   private func addServices(domain: SiteName?, in session: Session) throws -> ExitStatus {
     let option = Self.spellAddition(domain: domain)
-    let selection: FleetSelection = try FleetSelection(
+    let selection = try FleetSelection(
       onlyFleetIn: directory ?? session.profiles, places: session.places
     ) { (names: [String]) -> CommandFailure in
       .usage(
@@ -255,7 +255,7 @@ struct InitCommand: Command {
       session.tell("nothing was written; correct this, then run the command again")
       return .findings
     }
-    let starter: FleetAdditions = try FleetAdditions(
+    let starter = try FleetAdditions(
       context, domain: domain, port: port, hasBackup: hasBackup)
     for path in try starter.write() { session.tell("wrote " + path) }
     let places: [String] =
@@ -272,7 +272,7 @@ struct InitCommand: Command {
     logFiles(starter.files, of: new, in: session)
     updateIgnoreFile(in: session)
     starter.assumptions.forEach(session.tell)
-    let place: [String] = makeProfilesOption(for: new.folder).map(shellWord)
+    let place = makeProfilesOption(for: new.folder).map(shellWord)
     session.tell(
       "next, create the key that signs its releases: `\(OfferedCommand(.secrets, ["\(new.name)"] + place))`")
     session.tell(
@@ -336,7 +336,7 @@ struct InitCommand: Command {
     }
     let (logins, omissions) = await flake.readDeclaredLogins(of: configurations)
     omissions.forEach(session.tell)
-    let starter: OwnFlakeStarter = OwnFlakeStarter(configurations: configurations, logins: logins)
+    let starter = OwnFlakeStarter(configurations: configurations, logins: logins)
     let files = starter.files(fleet: name, flake: flake.relativePath(from: folder))
     try new.write(files, directories: ["services"])
     logFiles(files, of: new, in: session)
@@ -344,7 +344,7 @@ struct InitCommand: Command {
       Console.say("left out \(other.debugDescription): give it a plainer name in the flake\n")
     }
     let named: [String] = ["--profiles", shellWord(folder)]
-    let place: [String] = makeProfilesOption(for: folder).map(shellWord)
+    let place = makeProfilesOption(for: folder).map(shellWord)
     // The name of a node wins over that of its fleet.
     let fleet: [String] = starter.nodes.contains { $0.name == name } ? ["--all"] + named : [name] + place
     session.tell(
@@ -382,7 +382,7 @@ struct InitCommand: Command {
       WorkingFolder.relative(place.absolute($0), to: here)
     }
     do throws(HostError) {
-      let added: [String] = try IgnoreFile.add(folders.filter { !$0.isEmpty }, in: here)
+      let added = try IgnoreFile.add(folders.filter { !$0.isEmpty }, in: here)
       if !added.isEmpty {
         session.tell("wrote .gitignore, so that git ignores " + added.joined(separator: " and "))
       }

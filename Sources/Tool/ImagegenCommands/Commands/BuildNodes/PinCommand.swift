@@ -64,11 +64,11 @@ struct PinCommand: Command {
     guard let context = selection.parts.first?.context, !selection.report.hasErrors else {
       return try refuse(selection.report)
     }
-    let images: ImagePinning = ImagePinning(context)
+    let images = ImagePinning(context)
     let (movesAll, inputs): (Bool, [String]) = (
       names.isEmpty && !locksOnlyMissing, names.filter { !images.knows($0) }
     )
-    let declared: [String] = context.fleet.flakeInputs.map(\.name.value.description)
+    let declared = context.fleet.flakeInputs.map(\.name.value.description)
     if let name = inputs.first(where: { images.builtServices.contains($0) && !declared.contains($0) }) {
       throw CommandFailure(
         status: .findings,

@@ -57,7 +57,7 @@ struct ExecCommand: Command {
     let place = try nodeOrFleet ?? Session.lab?.requireUp()
     let selection = try Self.selectNode(running: console.service, among: place, in: session)
     var status: Int32?
-    let report: Report = try await session.withChosenNodes(of: selection, words: repeatedArguments) {
+    let report = try await session.withChosenNodes(of: selection, words: repeatedArguments) {
       nodes in
       let ended: Checked<Int32> = try await console.run(on: nodes[0], log: session.tell)
       status = ended.value
@@ -76,7 +76,7 @@ struct ExecCommand: Command {
       throw CommandFailure.usage(
         "exec passes the command's output on as it is, and has no JSON", help: "leave out --format")
     }
-    let all: [String] = arguments.operands
+    let all = arguments.operands
     guard let count = arguments.operandsAfterDashes, count > 0 else {
       let name = all.first.flatMap(Name.init)
       let advice = name.flatMap { name in
@@ -98,11 +98,11 @@ struct ExecCommand: Command {
   private static func selectNode(running service: Name, among place: String?, in session: Session) throws
     -> FleetSelection
   {
-    var known: FleetSelection = try FleetSelection(
+    var known = try FleetSelection(
       profiles: session.profiles, operands: place.map { [$0] } ?? [], takesFleets: true, reading: .salvaging)
     guard !known.report.hasErrors else { return known }
     let having: [(fleet: Name, nodes: [Name])] = known.parts.compactMap { part in
-      let nodes: [Name] = part.nodes.filter { part.context.entry($0)?.services.contains(service) == true }
+      let nodes = part.nodes.filter { part.context.entry($0)?.services.contains(service) == true }
       return nodes.isEmpty ? nil : (part.context.fleet.name.value, nodes)
     }
     guard let (fleet, nodes) = having.first else {
@@ -126,7 +126,7 @@ struct ExecCommand: Command {
 
   /// Returns a help line that lists the services. If `name` is a node, it also says how to run a command there.
   private static func makeHelp(forUnknownService name: Name, in selection: FleetSelection) -> String {
-    let services: [Name] = selection.parts.flatMap { part in
+    let services = selection.parts.flatMap { part in
       part.nodes.flatMap { part.context.entry($0)?.services ?? [] }
     }
     let names = Set(services).sorted().map(\.description)

@@ -101,7 +101,7 @@ struct PublishCommand: Command {
   private static func suggestNextSteps(
     after published: Publication, outcome: RootOutcome, at location: RootLocation
   ) -> [String] {
-    let root: String = shellWord(location.text)
+    let root = shellWord(location.text)
     var steps: [String] = [outcome.enabling].compactMap(\.self).map {
       "unless a boot server runs for this PXE directory, start one: `\(location.there($0))`"
     }
@@ -133,7 +133,7 @@ struct PublishCommand: Command {
           "install NixOS, with its kexec installer: `\(imagegen: .install, operands(nixos), "--kexec", "kexec.tar.gz")`"
         )
       }
-      let locked: [String] = machines.filter { $0.installsItself && $0.needsPassphrase }.map(\.name)
+      let locked = machines.filter { $0.installsItself && $0.needsPassphrase }.map(\.name)
       if !locked.isEmpty {
         steps.append("send the disks' passphrases: `\(imagegen: .install, operands(locked))`")
       }

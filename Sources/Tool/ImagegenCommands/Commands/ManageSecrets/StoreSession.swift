@@ -46,7 +46,7 @@ struct StoreSession {
     secrets = FleetSecrets(part.context.fleet, profiles: part.context.profiles.folder)
     store = session.secrets.folder(of: part.context.fleet.name.value)
     (next, profiles) = (session.suggestions(part, words: []), part.context.profiles)
-    let outline: FleetContext = part.context.withoutFileContents.awaitingHardware
+    let outline = part.context.withoutFileContents.awaitingHardware
     for name in part.nodes {
       let resolved = FleetLoading.node(name, in: outline)
       report.merge(resolved.report)
@@ -62,14 +62,14 @@ struct StoreSession {
   static func findFleetName(in operands: [String], ifSeveral error: CommandFailure) throws(CommandFailure)
     -> String?
   {
-    let fleets = Set(operands.compactMap { parts(of: $0).fleet })
+    let fleets = Set(operands.compactMap { splitName($0).fleet })
     guard fleets.count < 2 else { throw error }
     return fleets.first
   }
 
-  /// Splits `NAME` or `FLEET/NAME`.
-  static func parts(of word: String) -> (fleet: String?, name: String) {
-    let words: [String] = word.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false).map(
+  /// Splits `NAME` or `FLEET/NAME` into the fleet, if there is one, and the name.
+  static func splitName(_ word: String) -> (fleet: String?, name: String) {
+    let words = word.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false).map(
       String.init)
     return (words.dropLast().first, words[words.count - 1])
   }
@@ -80,7 +80,7 @@ struct StoreSession {
     var files: [[UInt8]] = []
     for path in options.passphraseFiles {
       do throws(HostError) {
-        files.append(try Self.input(path, namedBy: "--passphrase-file", limit: 4096))
+        files.append(try Self.readInput(at: path, namedBy: "--passphrase-file", limit: 4096))
       } catch {
         throw .environment(error)
       }
@@ -144,8 +144,8 @@ struct StoreSession {
     throw CommandFailure(status: status, message: "nothing was changed", help: "add --yes if you accept this")
   }
 
-  /// A file or a pipe of the command line; `-` is standard input.
-  static func input(_ path: String, namedBy origin: String, limit: Int) throws(HostError) -> [UInt8] {
+  /// Reads a file or a pipe that the command line names. The path `-` means standard input.
+  static func readInput(at path: String, namedBy origin: String, limit: Int) throws(HostError) -> [UInt8] {
     try path == "-"
       ? HostStream.readStandardInput(limit: limit) : KeyText.read(path, namedBy: origin, limit: limit)
   }

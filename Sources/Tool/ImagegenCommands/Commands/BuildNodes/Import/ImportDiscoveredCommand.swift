@@ -57,7 +57,7 @@ struct ImportDiscoveredCommand: Command {
 
   nonisolated(nonsending) func run(in session: Session) async throws -> ExitStatus {
     guard var work = try runner.openFleet(in: session) else { return .findings }
-    let view: RootView = try await location.open(secrets: session.secrets, jobs: session.jobs).look(.reports)
+    let view = try await location.open(secrets: session.secrets, jobs: session.jobs).look(.reports)
     try work.read(machinesOf: view, choices)
     return try runner.finish(&work, pxeDirectory: location.text, in: session)
   }

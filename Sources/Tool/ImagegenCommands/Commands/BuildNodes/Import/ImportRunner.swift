@@ -28,8 +28,8 @@ struct ImportRunner {
         "\(shellWord(directory)) is not the directory of a fleet",
         help: "name that directory last, such as profiles/rack")
     }
-    var findings: ImportFindings = ImportFindings()
-    let work: FleetImport? = try FleetImport(
+    var findings = ImportFindings()
+    let work = try FleetImport(
       into: directory, role: role, places: session.places, &findings)
     if work == nil { try session.show(findings.report, sources: findings.registry) }
     return work
@@ -38,9 +38,9 @@ struct ImportRunner {
   /// Writes the imported files unless this is a dry run, prints the result, and returns the exit status.
   func finish(_ work: inout FleetImport, pxeDirectory: String?, in session: Session) throws -> ExitStatus {
     try work.finish(secrets: session.secrets, isTrial: isDryRun)
-    let findings: ImportFindings = work.findings
+    let findings = work.findings
     let changes: [NodeChange] = findings.report.hasErrors ? [] : work.changes
-    let created: Int = changes.count { $0.isNew }
+    let created = changes.count { $0.isNew }
     let counts: [(String, Int)] = [
       ("created", created), ("changed", changes.count - created), ("unchanged", work.unchanged),
     ]
@@ -57,7 +57,7 @@ struct ImportRunner {
       return .findings
     }
     let verbs: [String] = isDryRun ? ["would create", "would add to"] : ["created", "added to"]
-    let lines: [String] = changes.map {
+    let lines = changes.map {
       "\(verbs[$0.isNew ? 0 : 1]) \($0.path)\($0.keys.isEmpty ? "" : ": ")\($0.summary)\n"
     }
     if session.format == .text { try Console.print(lines.joined()) }
@@ -99,7 +99,7 @@ struct ImportRunner {
       return work.changes.isEmpty
         ? [] : ["next, read the files, and run `\(OfferedCommand(.secrets, fleet))`"]
     }
-    let lack: String = "the MAC address or the disk is still missing for \(work.awaited.abridged())"
+    let lack = "the MAC address or the disk is still missing for \(work.awaited.abridged())"
     guard pxeDirectory == nil else {
       return [lack, "next, boot their machines from the network, and run this command again"]
     }

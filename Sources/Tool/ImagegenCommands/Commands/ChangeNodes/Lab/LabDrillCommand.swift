@@ -35,12 +35,12 @@ struct LabDrillCommand: Command {
   }
 
   nonisolated(nonsending) func run(in session: Session) async throws -> ExitStatus {
-    let lab: Lab = session.ownLab
+    let lab = session.ownLab
     guard Session.lab != nil else {
       try LabGateway.fetchAndBuild(with: BuildOptions(), offersPackages: true, in: session)
       throw try LabGateway.enter(lab)
     }
-    let selection: FleetSelection = try FleetSelection(profiles: session.profiles, fleet: lab.requireUp())
+    let selection = try FleetSelection(profiles: session.profiles, fleet: lab.requireUp())
     guard let (part, nodes) = try LabCommand.loadNodes(of: selection, in: session) else { return .findings }
     var results: [DrillResult] = []
     func show(_ result: DrillResult) throws(CommandFailure) {

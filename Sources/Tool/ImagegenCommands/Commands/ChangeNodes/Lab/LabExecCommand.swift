@@ -50,7 +50,7 @@ struct LabExecCommand: Command {
   func run(in session: Session) throws -> ExitStatus {
     let lab = session.ownLab
     guard try namesService(in: session) else { throw try execute(in: lab, session: session) }
-    var words: [String] = GivenWords.all
+    var words = GivenWords.all
     if let noun = words.firstIndex(of: "lab") { words.remove(at: noun) }
     throw try LabGateway.enter(lab, words: words)
   }

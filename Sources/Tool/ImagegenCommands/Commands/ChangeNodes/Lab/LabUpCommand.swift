@@ -74,7 +74,7 @@ struct LabUpCommand: Command {
     guard let (part, nodes) = try LabCommand.loadNodes(of: selection, in: session) else { return .findings }
     let (fleet, profiles): (Fleet, String) = (part.context.fleet, part.context.profiles.folder)
     try Self.validatePackageNames(preinstalledPackages, of: Options.preinstall)
-    var start: LabStart = try LabStart(
+    var start = try LabStart(
       lab, fleet: fleet, nodes: nodes, chosen: part.nodes, profiles: profiles,
       preinstalled: preinstalledPackages, tell: session.tell)
     (start.latency, start.packages) = (latency, packages)
@@ -84,16 +84,13 @@ struct LabUpCommand: Command {
         part.isWhole ? ["\(fleet.name.value)"] : part.nodes.map(\.description), out: session.out,
         options: repeatedOptions, tell: session.tell)
     }
-    let report: Report = try start.run()
+    let report = try start.run()
     if !report.hasErrors, session.format == .text {
       try Console.print(TextTable.text(lab.hosts.map { ["\($0)", lab.address(of: $0), lab.system(of: $0)] }))
     }
     try session.show(report, sources: selection.registry, members: LabCommand.makeJSONMembers(for: lab))
     guard !report.hasErrors else { return .findings }
-    let fleets: [String]
-    do throws(HostError) { fleets = try FleetFinder.folders(in: session.profiles) } catch {
-      throw CommandFailure.environment(error)
-    }
+    let fleets = try FleetFinder.folders(in: session.profiles)
     let deploy: OfferedCommand = OfferedCommand(.labDeploy, fleets.count > 1 ? ["\(fleet.name.value)"] : [])
     session.tell("the lab is up, without disks or kernels of its own; run `\(deploy)`")
     return .done

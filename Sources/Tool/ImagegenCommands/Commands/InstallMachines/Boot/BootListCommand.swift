@@ -29,7 +29,7 @@ struct BootListCommand: Command {
 
   /// Prints the generations and machines of a PXE directory, as text or JSON.
   private func printListing(of view: RootView, in session: Session) throws {
-    let machines: [ListedMachine] = view.machines
+    let machines = view.machines
     if session.format == .json {
       let generations: [JSONValue] = view.generations.map {
         .object(["name": .string($0.name), "serving": .bool($0.isServing)])
@@ -44,7 +44,7 @@ struct BootListCommand: Command {
     if HostTerminal.isTerminal(.standardOutput) {
       session.tell("Generations of this PXE directory; the one with a star is served:")
     }
-    var text: String = ""
+    var text = ""
     for generation in view.generations {
       let names: String = generation.machines.isEmpty ? "-" : generation.machines.joined(separator: ", ")
       text += "\(generation.isServing ? "*" : " ") \(generation.name)  \(names)\n"

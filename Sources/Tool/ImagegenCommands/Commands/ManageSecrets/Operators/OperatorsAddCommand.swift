@@ -46,7 +46,7 @@ struct OperatorsAddCommand: Command {
     let name = try OperatorsCommand.parseOperatorName(operatorName, help: suggestOperandOrder())
     let bytes: [UInt8]
     do throws(HostError) {
-      bytes = try StoreSession.input(keyPath, namedBy: "the last operand", limit: 1 << 16)
+      bytes = try StoreSession.readInput(at: keyPath, namedBy: "the last operand", limit: 1 << 16)
     } catch {
       throw CommandFailure(
         status: .environment, message: error.message,

@@ -36,7 +36,7 @@ struct SecretEditor {
 
   /// Returns the secret that an operand names as `NAME` or `FLEET/NAME`, or throws if that name is invalid.
   static func parseName(_ operand: String) throws -> Name {
-    guard let name = Name(StoreSession.parts(of: operand).name) else {
+    guard let name = Name(StoreSession.splitName(operand).name) else {
       throw CommandFailure.usage("the name of a secret has lower-case letters, digits and hyphens")
     }
     return name
@@ -45,10 +45,7 @@ struct SecretEditor {
   /// Returns the places in the profiles that name the secret, or nil if they no longer declare it.
   func findMentions() throws -> SecretMentions? {
     guard let secret = declared[name] else { return nil }
-    let found: SecretMentions
-    do throws(HostError) { found = try SecretMentions(of: secret, in: fleet.profiles) } catch {
-      throw CommandFailure.environment(error)
-    }
+    let found = try SecretMentions(of: secret, in: fleet.profiles)
     guard found.inheritedPlaces.isEmpty else {
       throw CommandFailure(
         status: .findings,
@@ -65,7 +62,7 @@ struct SecretEditor {
     _ edits: [SecretMentions.Change], delivery: String,
     changingStore work: (StoreCompletion) throws(SecretError) -> StoreOutcome
   ) throws -> ExitStatus {
-    do throws(HostError) { try HostFile.rewrite(edits) } catch { throw CommandFailure.environment(error) }
+    try HostFile.rewrite(edits)
     let status: Result<ExitStatus, CommandFailure> = Result { () throws(CommandFailure) in
       guard
         let edited = try StoreSession(
@@ -73,9 +70,9 @@ struct SecretEditor {
       else {
         return .findings
       }
-      let completion: StoreCompletion = try edited.makeCompletion()
+      let completion = try edited.makeCompletion()
       return try edited.finish(next: nil, delivery: delivery) { () throws(SecretError) in
-        var outcome: StoreOutcome = try work(completion)
+        var outcome = try work(completion)
         guard !outcome.report.hasErrors else { return outcome }
         outcome.notes =
           edits.map { "changed \($0.path)" } + outcome.notes
@@ -85,9 +82,7 @@ struct SecretEditor {
       }
     }
     if (try? status.get()) != .done, !edits.isEmpty {
-      do throws(HostError) { try HostFile.rewrite(edits.map { ($0.path, $0.bytes, $0.former) }) } catch {
-        throw CommandFailure.environment(error)
-      }
+      try HostFile.rewrite(edits.map { ($0.path, $0.bytes, $0.former) })
       session.tell("the profiles stay as they were")
     }
     return try status.get()

@@ -28,7 +28,7 @@ struct SecretSelection {
     guard arguments.operands.count == 1, !arguments.operands[0].contains("=") else {
       throw CommandFailure.usage("\(arguments.verb) takes one name: NAME or FLEET/NAME", help: help)
     }
-    (fleetName, name) = StoreSession.parts(of: arguments.operands[0])
+    (fleetName, name) = StoreSession.splitName(arguments.operands[0])
     nodeName = arguments.value(of: Self.node)
   }
 
@@ -41,7 +41,7 @@ struct SecretSelection {
   func findValues(in fleet: StoreSession) throws -> [DeclaredSecret] {
     let declared = fleet.secrets.fleet.secrets.keys.map(\.description).sorted()
     guard declared.contains(name) else {
-      let renamed: String? = Name(name).flatMap(fleet.store.newName)?.description
+      let renamed = Name(name).flatMap(fleet.store.newName)?.description
       throw CommandFailure(
         status: .findings, message: "\(fleet.secrets.fleet.name.value) declares no secret \(name)",
         help: (renamed ?? Suggestion.nearest(to: name, in: declared)).map { "did you mean \($0)?" }

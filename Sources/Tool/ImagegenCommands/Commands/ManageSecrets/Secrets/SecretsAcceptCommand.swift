@@ -21,7 +21,7 @@ struct SecretsAcceptCommand: Command {
   private let fleetName: String?
 
   init(_ arguments: ParsedArguments, in session: Session) throws {
-    names = arguments.operands.map { StoreSession.parts(of: $0).name }
+    names = arguments.operands.map { StoreSession.splitName($0).name }
     let several: CommandFailure = .usage(
       "secrets accept cannot be used with several fleets", help: "name one fleet at a time")
     fleetName = try StoreSession.findFleetName(in: arguments.operands, ifSeveral: several)

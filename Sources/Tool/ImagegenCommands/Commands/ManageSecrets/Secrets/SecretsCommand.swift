@@ -94,7 +94,7 @@ struct SecretsCommand: Command {
   init(_ arguments: ParsedArguments, in session: Session) throws {
     // No message repeats what may be a value.
     guard arguments.operands.count < 2 else {
-      let near: String? = Suggestion.nearest(
+      let near = Suggestion.nearest(
         to: arguments.operands[0], in: Self.subcommands.map { $0.spec.name })
       throw CommandFailure.usage(
         "secrets takes one fleet, or a subcommand and a name",
@@ -166,11 +166,11 @@ struct SecretsCommand: Command {
   /// also follow `--`, as when it was an operand.
   static func parseFormerSpelling(_ words: [String]) -> ParseOutcome? {
     guard words.contains(spec.name) else { return nil }
-    var tool: ToolSpec = Tool.spec
+    var tool = Tool.spec
     guard let index = tool.commands.firstIndex(where: { $0.name == spec.name }) else {
       return nil
     }
-    let verbs: [String] = tool.commands[index].subcommands.map(\.name)
+    let verbs = tool.commands[index].subcommands.map(\.name)
     tool.commands[index].subcommands = []
     guard case .run(let arguments) = tool.parse(words), arguments.verb == spec.name,
       let word = arguments.operands.first, verbs.contains(word)
@@ -180,7 +180,7 @@ struct SecretsCommand: Command {
         ? nil : .run(arguments)
     }
     guard let end = words.firstIndex(of: "--"), words.dropFirst(end + 1).first == word else { return nil }
-    var moved: [String] = words
+    var moved = words
     moved.swapAt(end, end + 1)
     return Tool.spec.parse(moved)
   }

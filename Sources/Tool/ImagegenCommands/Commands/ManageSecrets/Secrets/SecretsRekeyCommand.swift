@@ -58,7 +58,7 @@ struct SecretsRekeyCommand: Command {
 
   /// Returns the words as names, or throws if one is not among the known names of this kind, such as `CA`.
   private func resolveNames(_ words: [String], of kind: String, among known: [Name]) throws -> Set<Name> {
-    let texts: [String] = known.map(\.description).sorted()
+    let texts = known.map(\.description).sorted()
     if let word = words.first(where: { !texts.contains($0) }) {
       throw CommandFailure(
         status: .findings, message: "the fleet has no \(kind) \(word)",

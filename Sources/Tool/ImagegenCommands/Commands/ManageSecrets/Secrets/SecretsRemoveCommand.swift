@@ -27,7 +27,7 @@ struct SecretsRemoveCommand: Command {
 
   init(_ arguments: ParsedArguments, in session: Session) throws {
     name = try SecretEditor.parseName(arguments.operands[0])
-    fleetName = StoreSession.parts(of: arguments.operands[0]).fleet
+    fleetName = StoreSession.splitName(arguments.operands[0]).fleet
     consent = ConsentOptions(arguments)
   }
 
@@ -42,7 +42,7 @@ struct SecretsRemoveCommand: Command {
         status: .findings, message: "\(name) is still used at \(uses.joined(separator: ", "))",
         help: "delete these references, and run the command again")
     }
-    let risk: String? = try editor.fleet.attempt { () throws(SecretError) in
+    let risk = try editor.fleet.attempt { () throws(SecretError) in
       try completion.risk(ofRemoving: name)
     }
     if let risk { try editor.fleet.confirm(risk, question: "Remove it?", consent: consent) }

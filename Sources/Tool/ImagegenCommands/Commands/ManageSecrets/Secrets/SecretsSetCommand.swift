@@ -70,7 +70,7 @@ struct SecretsSetCommand: Command {
       guard !paths.isEmpty else { return .line(try HostStream.readStandardInput(limit: limit)) }
       return .files(
         try paths.map { path throws(HostError) in
-          SuppliedFile(try StoreSession.input(path, namedBy: "--from", limit: limit), named: path)
+          SuppliedFile(try StoreSession.readInput(at: path, namedBy: "--from", limit: limit), named: path)
         })
     } catch {
       guard error.isLackOfSpace else { throw CommandFailure.environment(error) }
