@@ -10,62 +10,69 @@ internal import Profiles
 internal import SecretGeneration
 internal import SecretStore
 
-/// What a build takes from outside the profiles: the store, and the previous results.
+/// What `build` and `diff` read: the fleet's profiles, its secret store and its previous output.
 struct BuildInputs: Sendable {
   let settings: BuildSettings
   @Indirect private(set) var context: FleetContext
   let store: SecretFolder
   @Indirect private(set) var keys: ReleaseKeys
-  /// The fleet's previous results, which need not exist.
-  let former: String
+  /// The directory of the fleet's previous output, which need not exist.
+  let previousOutput: String
   let previousBootImages: PreviousBootImages
-  /// Whether private files stay out of the results.
+  /// Whether private files stay in the encrypted store instead of being written to the output.
   let withholdsSecrets: Bool
 
-  init(_ settings: BuildSettings, _ context: FleetContext, against out: String) {
+  /// Locates the fleet's store and its previous output in `outputDirectory`, and reads its public release keys.
+  init(for context: FleetContext, settings: BuildSettings, outputDirectory: String) {
     let fleet = context.fleet.name.value
     self.settings = settings
-    var varied: FleetContext = context
-    if settings.steps == .kept {
-      varied.variation = { node in
-        context.variation?(&node)
-        if node.unbuiltStep != nil { node.outputs.remove(.bundle) }
-      }
-    }
-    self.context = varied
+    self.context = settings.steps == .kept ? Self.omittingIncompleteBundles(from: context) : context
     store = settings.secrets.folder(of: fleet)
     keys = ReleaseKeys(store, otherBuild: settings.signatures.map { "\($0)/\(fleet)" })
-    former = "\(out)/\(fleet)"
-    previousBootImages = PreviousBootImages(directory: former, profiles: context.profiles.folder)
+    previousOutput = "\(outputDirectory)/\(fleet)"
+    previousBootImages = PreviousBootImages(directory: previousOutput, profiles: context.profiles.folder)
     withholdsSecrets = store.isSealed && !settings.decrypts
   }
 
-  /// What is said of certificates that are no longer valid, or soon will not be.
-  var dates: CertificateDates { CertificateDates(store, now: HostClock.secondsSince1970) }
-
-  /// - Parameter scratch: A directory on a disk with room for compressed payloads.
-  func sources(scratch: String) -> ArtifactSources {
-    ArtifactSources(profiles: context.profiles.folder, scratch: scratch, threads: settings.jobs)
+  /// Returns the object that supplies the bytes of payloads while artifacts are written or compared.
+  ///
+  /// - Parameter scratchDirectory: A directory on a disk with room for compressed payloads.
+  func makeArtifactSources(scratchDirectory: String) -> ArtifactSources {
+    ArtifactSources(profiles: context.profiles.folder, scratch: scratchDirectory, threads: settings.jobs)
   }
 
-  func environment(
+  /// Returns the environment through which generators reach files, certificates, signing keys and boot images.
+  ///
+  /// - Parameter newBootImages: The images that this build made. Other nodes keep their previous image if it still fits.
+  func makeEnvironment(
     origins: OriginTexts, frames: PayloadFrames, signing: BundleSigning,
     newBootImages: [Name: StaticImage] = [:]
   ) -> BuildEnvironment {
-    let (folder, store, kept) = (context.profiles.folder, store, FormerCertificates(in: former))
+    let fleetDirectory = context.profiles.folder
+    let previousCertificates = FormerCertificates(in: previousOutput)
     var environment = BuildEnvironment(
       toolVersion: ToolVersion.number, signing: signing, frame: frames.size,
-      fingerprint: { reference, node in
+      fingerprint: { [store] reference, node in
         guard !reference.isPrivate, let file = SecretFile(reference, of: node),
-          let text = (try? store.read(file)) ?? kept[file]
+          let certificate = (try? store.read(file)) ?? previousCertificates[file]
         else { return nil }
-        return try? CertificateFacts(pem: text).fingerprint
+        return try? CertificateFacts(pem: certificate).fingerprint
       },
-      text: { SourceFile.bytes(folder + "/" + $0) },
+      text: { SourceFile.bytes(fleetDirectory + "/" + $0) },
       place: { origins.text(.profile($0)) })
     environment.bootImage = { [previousBootImages] node in
       newBootImages[node.name.value] ?? previousBootImages.state(of: node).image
     }
     return environment
+  }
+
+  /// Returns a context in which a node gets no bundle if the output of one of its build steps is missing.
+  private static func omittingIncompleteBundles(from context: FleetContext) -> FleetContext {
+    var result = context
+    result.variation = { node in
+      context.variation?(&node)
+      if node.unbuiltStep != nil { node.outputs.remove(.bundle) }
+    }
+    return result
   }
 }

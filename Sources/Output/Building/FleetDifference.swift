@@ -26,7 +26,7 @@ public struct FleetDifference {
   private let origins: OriginTexts
   private let sources: ArtifactSources
   /// Results of the fleet that the build is compared with.
-  private var former: String { inputs.former }
+  private var former: String { inputs.previousOutput }
   private let own: OwnResults
 
   /// - Parameters:
@@ -38,10 +38,10 @@ public struct FleetDifference {
     scratch: String? = nil
   ) {
     self.part = part
-    inputs = BuildInputs(settings, part.context, against: out)
+    inputs = BuildInputs(for: part.context, settings: settings, outputDirectory: out)
     origins = OriginTexts(part.context.profiles, registry: registry)
-    sources = inputs.sources(scratch: scratch ?? HostFile.temporaryDirectory)
-    own = OwnResults(inputs.former)
+    sources = inputs.makeArtifactSources(scratchDirectory: scratch ?? HostFile.temporaryDirectory)
+    own = OwnResults(inputs.previousOutput)
   }
 
   /// Whether the fleet was ever built there.
@@ -57,7 +57,7 @@ public struct FleetDifference {
   }
 
   private func compare() throws(StagingError) -> Checked<[NodeChanges]> {
-    let environment = inputs.environment(
+    let environment = inputs.makeEnvironment(
       origins: origins, frames: sources.frames, signing: inputs.keys.forComparison(with: former))
     let identity = InputIdentity.fleet(part.context)
     var report = Report()
@@ -203,7 +203,7 @@ public struct FleetDifference {
       _ = gathering.addUnbuiltNode(name, isInFlake: true, in: part.context)
       gathering.add(try ModuleUsage(of: name, read: formerBytes))
     }
-    let programs = try gathering.installedPrograms()
+    let programs = try gathering.readInstallers()
     let files = gathering.flake(for: part.context.fleet, programs: programs).value ?? []
     let old = ComparedFiles { "\(former)/\($0)" }
     return try changes(files, from: old, to: ComparedFiles(files), in: "flake", shownIn: "flake/")

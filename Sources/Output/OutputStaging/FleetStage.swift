@@ -2,107 +2,115 @@ public import Artifacts
 internal import Encodings
 internal import Host
 
-/// A fleet's results on their way: a folder beside `out/FLEET` that takes its place in one step.
+/// A staging directory beside `out/FLEET`, which replaces that directory in one step when it is committed.
 ///
-/// It exists while a closure works on it, under the fleet's lock. Whatever happens before `commit` has exchanged the names
-/// leaves the former results whole; whatever happens after leaves the new ones. The folder that is not in use any more is
-/// removed at the end, or, when the process was killed, by the next run.
+/// A stage exists while a closure works on it, under the fleet's lock. A failure before `commit` exchanges the two names
+/// leaves the previous output whole, and a failure after that leaves the new one. The directory that is no longer in use
+/// is removed at the end or, if the process was killed, by the next run.
 public struct FleetStage: ~Copyable {
-  /// Writes into the stage; may be handed to any number of threads.
+  /// Writes into the stage. Any number of threads may use it at once.
   public let writer: StageWriter
 
   private static let temporarySuffix: String = "-files"
 
-  private let out: HostFolder
+  private let outputDirectory: HostFolder
   private let fleet: String
   private let stageName: String
 
-  /// Locks the fleet, removes what killed runs left behind, and lends an empty stage.
+  /// The path of `out/FLEET`.
+  private var fleetPath: String { outputDirectory.path + "/" + fleet }
+
+  /// Locks the fleet, removes the stages that killed runs left behind, and calls `body` with an empty stage.
   ///
   /// - Parameters:
-  ///   - out: The folder of all results; made when it is not there.
   ///   - fleet: The fleet's name.
-  ///   - sources: Where bytes of artifacts come from.
-  ///   - patience: How long to wait for another run to end, in seconds.
-  ///   - work: Writes into the stage, and commits it.
-  public nonisolated(nonsending) static func with<Value>(
-    out path: String, fleet: String, sources: ArtifactSources, patience: Int = 10,
-    _ work: nonisolated(nonsending) (borrowing FleetStage) async throws(StagingError) -> Value
+  ///   - path: The output directory of all fleets, which is created if necessary.
+  ///   - sources: Supplies the bytes of the artifacts.
+  ///   - lockTimeout: How many seconds to wait for another run to end.
+  ///   - body: Writes into the stage and commits it. Without a commit, the stage is discarded.
+  public nonisolated(nonsending) static func withStage<Value>(
+    forFleet fleet: String, in path: String, sources: ArtifactSources, lockTimeout: Int = 10,
+    _ body: nonisolated(nonsending) (borrowing FleetStage) async throws(StagingError) -> Value
   ) async throws(StagingError) -> Value {
-    try checkFormer(path + "/" + fleet)
-    let out = try StagingError.host { () throws(HostError) in
+    try checkForForeignFiles(in: path + "/" + fleet)
+    let outputDirectory = try StagingError.host { () throws(HostError) in
       try HostFile.makeDirectories(path, mode: 0o755)
       return try HostFolder(path)
     }
-    let lock = ".\(fleet).lock"
-    let refused = { (refusal: HostLock.Refusal) -> StagingError in
+    let lockName = ".\(fleet).lock"
+    let makeLockError = { (refusal: HostLock.Refusal) -> StagingError in
       switch refusal {
       case .busy(let process): .busy(folder: path + "/" + fleet, process: process)
       case .host(let error): .host(error)
       }
     }
-    return try await HostLock.hold(lock, in: out, seconds: patience, refused: refused) {
+    return try await HostLock.hold(
+      lockName, in: outputDirectory, seconds: lockTimeout, refused: makeLockError
+    ) {
       () async throws(StagingError) in
-      defer { try? out.remove(lock) }
-      let name = try StagingError.host { () throws(HostError) in
-        try sweep(fleet, in: out)
-        return stagePrefix(fleet) + Hexadecimal.text(try HostRandom.bytes(6))
+      defer { try? outputDirectory.remove(lockName) }
+      let stageName = try StagingError.host { () throws(HostError) in
+        try removeAbandonedStages(ofFleet: fleet, in: outputDirectory)
+        return stagePrefix(forFleet: fleet) + Hexadecimal.text(try HostRandom.bytes(6))
       }
-      // What cannot be removed now is swept by the next run.
+      // The next run removes whatever cannot be removed now.
       defer {
-        try? out.removeTree(name)
-        try? out.removeTree(name + temporarySuffix)
+        try? outputDirectory.removeTree(stageName)
+        try? outputDirectory.removeTree(stageName + temporarySuffix)
       }
-      return try await work(FleetStage(name, of: fleet, in: path, sources: sources))
+      return try await body(FleetStage(named: stageName, forFleet: fleet, in: path, sources: sources))
     }
   }
 
+  /// Creates the staging directory, and throws if its file system could not exchange it with the previous output.
   private init(
-    _ name: String, of fleet: String, in path: String, sources: ArtifactSources
+    named name: String, forFleet fleet: String, in path: String, sources: ArtifactSources
   ) throws(StagingError) {
-    let out = try StagingError.host { () throws(HostError) in try HostFolder(path) }
-    let former = try Self.openFormer(fleet, in: out)
+    let outputDirectory = try StagingError.host { () throws(HostError) in try HostFolder(path) }
+    let previous = try Self.openPreviousOutput(ofFleet: fleet, in: outputDirectory)
     do throws(HostError) {
-      let stage = try out.make(name, mode: 0o755)
-      if former != nil, try !stage.canExchange() {
+      let stage = try outputDirectory.make(name, mode: 0o755)
+      if previous != nil, try !stage.canExchange() {
         throw HostError(operation: "exchange", path: path, errno: 95)
       }
       // ext4 looks for a free inode by walking past those freed in the last minutes, all of them in the
       // block group of the parent: after a large tree was removed, 41,000 files took 15 s instead of 2.
       stage.spreadFolders()
-      writer = try StageWriter(stage: stage, former: former, sources: sources)
+      writer = try StageWriter(stage: stage, former: previous, sources: sources)
     } catch {
       throw error.isUnsupported ? .cannotExchange(folder: path) : .host(error)
     }
-    self.out = out
+    self.outputDirectory = outputDirectory
     self.fleet = fleet
     self.stageName = name
   }
 
-  /// The folders and files of the former results, in order of their bytes.
-  public func former() throws(StagingError) -> [String] {
-    guard let former = writer.former else { return [] }
-    return try StagingError.host { () throws(HostError) in try former.folder.list() }.map(\.name)
+  /// Returns the names at the top of the previous output in byte order, or an empty list before the first build.
+  public func listPreviousEntries() throws(StagingError) -> [String] {
+    guard let previous = writer.former else { return [] }
+    return try StagingError.host { () throws(HostError) in try previous.folder.list() }.map(\.name)
   }
 
-  /// The bytes of a file of the former results; `nil` when there is none.
-  public func former(_ path: String) throws(StagingError) -> [UInt8]? {
-    guard let former = writer.former else { return nil }
-    do throws(HostError) { return try former.folder.openBelow(path).readAll(limit: 16 << 20) } catch {
+  /// Returns the content of a file in the previous output, or `nil` if it has no such file.
+  public func readPreviousFile(at path: String) throws(StagingError) -> [UInt8]? {
+    guard let previous = writer.former else { return nil }
+    do throws(HostError) {
+      return try previous.folder.openBelow(path).readAll(limit: 16 << 20)
+    } catch {
       if error.isAbsence { return nil }
       throw .host(error)
     }
   }
 
-  /// Takes over a file or folder of the former results as it is, by links. Says whether there was one.
-  public func keep(_ path: ArtifactPath) throws(StagingError) -> Bool {
-    let parts = path.description.split(separator: "/").map(String.init)
-    return try writer.keep(parts[...])
+  /// Carries a file or directory of the previous output over to the new one unchanged, and returns whether it exists.
+  public func keepPreviousEntry(at path: ArtifactPath) throws(StagingError) -> Bool {
+    let components = path.description.split(separator: "/").map(String.init)
+    return try writer.keep(components[...])
   }
 
   /// Writes a file to which artifacts can be hard links, and returns its path. It is removed with the stage.
   public func writeTemporaryFile(_ bytes: [UInt8], named name: String) throws(StagingError) -> String {
-    let directory = out.path + "/" + stageName + Self.temporarySuffix
+    let directory = outputDirectory.path + "/" + stageName + Self.temporarySuffix
     try StagingError.host { () throws(HostError) in
       try HostFile.makeDirectories(directory, mode: 0o700)
       try HostFolder(directory).put(name, bytes, mode: 0o644)
@@ -110,70 +118,75 @@ public struct FleetStage: ~Copyable {
     return directory + "/" + name
   }
 
-  /// Lists the fleet's own files with their digests: what the next build may replace of them.
+  /// Writes the fleet's `SHA256SUMS`, which tells the next build which files outside the nodes' directories it may replace.
   ///
   /// - Parameters:
-  ///   - files: What was written for the fleet.
-  ///   - kept: Folders of the fleet that were taken over.
-  public func writeSums(of files: [StagedFile], kept: [ArtifactPath]) throws(StagingError) {
-    var digests = try writer.formerSums(below: kept.map(\.description), of: out.path + "/" + fleet)
+  ///   - files: The files that this build wrote for the fleet.
+  ///   - keptPaths: The paths that it carried over, which keep their previous checksums.
+  public func writeChecksums(of files: [StagedFile], keptPaths: [ArtifactPath]) throws(StagingError) {
+    var digests = try writer.formerSums(below: keptPaths.map(\.description), of: fleetPath)
     for file in files {
       if case .file(_, let digest) = file.content { digests[file.path.description] = digest }
     }
     try writer.writeSums(digests)
   }
 
-  /// Sends the stage to the disk and puts it in the place of the former results, in one step. If nothing differs, those
-  /// stay in place.
+  /// Flushes the stage to disk and makes it `out/FLEET` in one step. If nothing differs, the previous output stays.
   public func commit() throws(StagingError) {
     guard try writer.hasChanges() else { return }
     try writer.linkKeptPaths()
     do throws(HostError) { try writer.stage.syncFileSystem() } catch { throw .host(error) }
-    // Looked at again: files may have come while the build was at work.
-    try Self.checkFormer(out.path + "/" + fleet)
-    let former = try Self.openFormer(fleet, in: out)
-    if let former {
-      let loss = try StagingError.host { () throws(HostError) in
-        try OwnWork.objection(toReplacingResults: former.folder.path, by: writer.stage.path)
+    // Check again, because someone may have added files while the build ran.
+    try Self.checkForForeignFiles(in: fleetPath)
+    let previous = try Self.openPreviousOutput(ofFleet: fleet, in: outputDirectory)
+    if let previous {
+      let foreignWork = try StagingError.host { () throws(HostError) in
+        try OwnWork.objection(toReplacingResults: previous.folder.path, by: writer.stage.path)
       }
-      if let loss { throw .foreign(loss) }
+      if let foreignWork { throw .foreign(foreignWork) }
     }
     do throws(HostError) {
-      if former != nil {
-        try out.exchange(stageName, with: fleet)
+      if previous != nil {
+        try outputDirectory.exchange(stageName, with: fleet)
       } else {
-        try IgnoreFile.add([fleet], in: out.path)
-        try out.renameNew(stageName, to: fleet)
+        try IgnoreFile.add([fleet], in: outputDirectory.path)
+        try outputDirectory.renameNew(stageName, to: fleet)
       }
-      try out.sync()
+      try outputDirectory.sync()
     } catch {
-      throw error.isUnsupported ? .cannotExchange(folder: out.path) : .host(error)
+      throw error.isUnsupported ? .cannotExchange(folder: outputDirectory.path) : .host(error)
     }
   }
 
-  private static func stagePrefix(_ fleet: String) -> String { ".\(fleet).stage-" }
+  /// Returns the start of the name of each of the fleet's staging directories.
+  private static func stagePrefix(forFleet fleet: String) -> String { ".\(fleet).stage-" }
 
-  /// Refuses what has the name of the results and is not ours.
-  private static func checkFormer(_ path: String) throws(StagingError) {
-    let objection = try StagingError.host { () throws(HostError) -> ForeignWork? in
+  /// Throws if `path` is a directory with files that no build wrote, which a commit would destroy.
+  private static func checkForForeignFiles(in path: String) throws(StagingError) {
+    let foreignWork = try StagingError.host { () throws(HostError) -> ForeignWork? in
       guard try HostFile.status(path)?.kind == .directory else { return nil }
       return try OwnWork.objection(toReplacingResults: path)
     }
-    if let objection { throw .foreign(objection) }
+    if let foreignWork { throw .foreign(foreignWork) }
   }
 
-  private static func openFormer(
-    _ fleet: String, in out: borrowing HostFolder
+  /// Opens `out/FLEET`, or returns `nil` if it does not exist. Throws if it is not a directory.
+  private static func openPreviousOutput(
+    ofFleet fleet: String, in outputDirectory: borrowing HostFolder
   ) throws(StagingError) -> FormerFolder? {
-    let status = try StagingError.host { () throws(HostError) in try out.status(fleet) }
+    let status = try StagingError.host { () throws(HostError) in try outputDirectory.status(fleet) }
     guard let status else { return nil }
-    guard status.kind == .directory else { throw .notAFolder(out.path + "/" + fleet) }
-    return try StagingError.host { () throws(HostError) in FormerFolder(try out.open(fleet)) }
+    guard status.kind == .directory else { throw .notAFolder(outputDirectory.path + "/" + fleet) }
+    return try StagingError.host { () throws(HostError) in FormerFolder(try outputDirectory.open(fleet)) }
   }
 
-  /// Removes stages of runs that were killed: the lock is held, so nobody is at work in them.
-  private static func sweep(_ fleet: String, in out: borrowing HostFolder) throws(HostError) {
-    let prefix = stagePrefix(fleet)
-    for entry in try out.list() where entry.name.hasPrefix(prefix) { try out.removeTree(entry.name) }
+  /// Removes the stages that killed runs left behind. The caller holds the lock, so none of them is in use.
+  private static func removeAbandonedStages(
+    ofFleet fleet: String, in outputDirectory: borrowing HostFolder
+  ) throws(HostError) {
+    let prefix = stagePrefix(forFleet: fleet)
+    for entry in try outputDirectory.list() where entry.name.hasPrefix(prefix) {
+      try outputDirectory.removeTree(entry.name)
+    }
   }
 }

@@ -1,5 +1,4 @@
 public import Artifacts
-internal import BundleEmission
 internal import DebianInstallation
 public import Diagnostics
 public import Digests
@@ -11,37 +10,11 @@ public import Profiles
 internal import SystemdUnits
 internal import UnitLint
 
-/// What a build makes of one node.
-public struct NodeProducts: Sendable {
-  /// The node.
-  public let node: Node
-  /// Its file's place in the registry.
-  public let source: SourceID
-  /// The files of its folder.
-  public let tree: ArtifactTree
-  /// Its files in the fleet's flake, those included that it shares with other nodes.
-  public let flake: [Artifact]
-  /// The digest of everything it was made from.
-  public let inputs: SHA256Digest
-
-  /// `report/findings.json`; `nil` for a node without a page.
-  public var findings: [UInt8]? {
-    let list = tree.artifacts.first { $0.path.description == "report/findings.json" }
-    if case .bytes(let bytes) = list?.content { return bytes }
-    return nil
-  }
-}
-
-/// The one way through for a node: resolve, plan, realize, check.
+/// Turns one node's profiles into its files, in memory. `check`, `diff` and `build` all take this path.
 public enum NodeBuilding {
-  /// All findings about a node and what would be generated for it; writes nothing.
-  public static func check(_ name: Name, in context: FleetContext) -> Report {
-    build(name, in: context, inputs: .zero, environment: .none).report
-  }
-
-  /// Everything that is written for a node.
+  /// Resolves and checks the named node, and returns its generated files. After an error, returns only the findings.
   ///
-  /// - Parameter inputs: `InputIdentity.fleet` of the context.
+  /// - Parameter inputs: The digest of the inputs that all nodes share, from `InputIdentity.fleet`.
   public static func build(
     _ name: Name, in context: FleetContext, inputs: SHA256Digest, environment: BuildEnvironment
   ) -> Checked<NodeProducts> {
@@ -49,57 +22,50 @@ public enum NodeBuilding {
       name, in: context, inputs: inputs, environment: environment, lintUnits: environment.lint.buildReport)
   }
 
+  /// Resolves and checks the named node with the given linter, and returns its generated files.
+  ///
   /// - Parameter lintUnits: Returns the findings about the node's units. An error among them stops the build.
   static func build(
     _ name: Name, in context: FleetContext, inputs: SHA256Digest, environment: BuildEnvironment,
     lintUnits: (UnitShape, Node) -> Report
   ) -> Checked<NodeProducts> {
-    let resolved = FleetLoading.node(name, in: context)
-    var report = resolved.report
+    // Resolve the node.
+    let resolution = FleetLoading.node(name, in: context)
+    var report = resolution.report
     report.merge(context.shipping)
-    guard let resolvedNode = resolved.value, !report.hasErrors else { return Checked(nil, report) }
-    let node = resolvedNode.node
+    guard let resolved = resolution.value, !report.hasErrors else { return Checked(nil, report) }
+    let node = resolved.node
     guard node.ownConfiguration == nil else {
+      // The user's own flake describes this node, so there is nothing to generate.
       report.merge(SystemNames.unitNames(of: node))
       return Checked(nil, report)
     }
-    let plan = node.disk.map(DiskPlanner.plan)
-    if let plan { report.merge(plan.report) }
-    if let plan = plan?.value { report.merge(InstallationCheck.report(on: node, plan: plan)) }
-    if let check = KeyFileCheck(for: node) { report.merge(check.report) }
-    report.merge(SystemMounts.report(on: node))
-    report.merge(SystemNames.report(on: node))
-    report.merge(EnclosedFiles.report(on: node, in: context.fleet))
+
+    // Plan and check its disks and units.
+    let disks = planDisks(of: node)
+    report.merge(disks.report)
+    report.merge(checkSystem(of: node, in: context.fleet))
     let units = NodeUnits.units(for: node)
     report.merge(units.report)
     guard let unitFiles = units.value, !report.hasErrors else { return Checked(nil, report) }
     let shape = UnitShape(unitFiles)
     let dropIns = NodeUnitLint.dropIns(of: node)
     report.merge(lintUnits(dropIns.isEmpty ? shape : UnitShape(unitFiles + dropIns), node))
-    let identity = InputIdentity.node(
-      resolvedNode.inputDigest, fleet: inputs, toolVersion: environment.toolVersion)
-    var draft = NodeDraft(
-      node: node, fleet: context.fleet, plan: plan?.value, shape: shape,
-      inputs: identity, environment: environment)
-    for entry in ArtifactCatalogue.entries where entry.output.map(node.outputs.contains) ?? true {
-      guard let generate = entry.generate else { continue }
-      draft.findings = report
-      let emitted = generate(draft)
-      report.merge(emitted.report)
-      draft.artifacts += emitted.value ?? []
-      if let files = emitted.value {
-        let settings = LintSettings(compatibility: context.fleet.compatibility)
-        report.merge(NodeCompanions(files, of: node).findings(settings))
-      }
-    }
-    guard !report.hasErrors else { return Checked(nil, report) }
-    return assemble(draft, source: resolvedNode.source, report)
+
+    // Generate its outputs.
+    let digest = InputIdentity.node(resolved.inputDigest, fleet: inputs, toolVersion: environment.toolVersion)
+    let draft = generateOutputs(
+      from: NodeDraft(
+        node: node, fleet: context.fleet, plan: disks.value, shape: shape, inputs: digest,
+        environment: environment, findings: report))
+    guard !draft.findings.hasErrors else { return Checked(nil, draft.findings) }
+    return collectProducts(of: draft, source: resolved.source)
   }
 
-  /// The files of a node that come from the secret store.
+  /// Returns the paths in a node's directory that are filled from the secret store, each with its secret.
   public static func secrets(of node: Node) -> [ArtifactPath: SecretReference] { NodeFiles.secrets(of: node) }
 
-  /// What a change of one of a node's files means for it; `nil` for a file that no output has.
+  /// Returns what a change to one of a node's files means for the node, or `nil` if no output has that file.
   public static func meaning(of change: FileChange, on node: Node) -> ChangeMeaning? {
     for entry in ArtifactCatalogue.entries {
       if let meaning = entry.explainChange?(change, node) { return meaning }
@@ -107,39 +73,55 @@ public enum NodeBuilding {
     return nil
   }
 
-  private static func assemble(_ draft: NodeDraft, source: SourceID, _ found: Report) -> Checked<NodeProducts>
-  {
-    var report = found
+  /// Returns the node's disk plan, if it has a layout, with the findings about installing a system on it.
+  private static func planDisks(of node: Node) -> Checked<DiskPlan> {
+    guard var planned = node.disk.map(DiskPlanner.plan) else { return Checked(nil, Report()) }
+    if let plan = planned.value { planned.report.merge(InstallationCheck.report(on: node, plan: plan)) }
+    return planned
+  }
+
+  /// Returns the findings about the node's disk key files, mounts, system names and enclosed files.
+  private static func checkSystem(of node: Node, in fleet: Fleet) -> Report {
+    var report = KeyFileCheck(for: node)?.report ?? Report()
+    report.merge(SystemMounts.report(on: node))
+    report.merge(SystemNames.report(on: node))
+    report.merge(EnclosedFiles.report(on: node, in: fleet))
+    return report
+  }
+
+  /// Runs each generator in the catalogue that applies to the node, and returns the draft with their files and findings.
+  private static func generateOutputs(from draft: consuming NodeDraft) -> NodeDraft {
+    for entry in ArtifactCatalogue.entries where entry.output.map(draft.node.outputs.contains) ?? true {
+      guard let generated = entry.generate?(draft) else { continue }
+      draft.findings.merge(generated.report)
+      guard let files = generated.value else { continue }
+      draft.artifacts += files
+      let settings = LintSettings(compatibility: draft.fleet.compatibility)
+      draft.findings.merge(NodeCompanions(files, of: draft.node).findings(settings))
+    }
+    return draft
+  }
+
+  /// Divides a finished draft's files between the node's directory and the flake, and reports paths that occur twice.
+  private static func collectProducts(of draft: NodeDraft, source: SourceID) -> Checked<NodeProducts> {
+    var report = draft.findings
     var collisions: [ArtifactPath] = []
-    let isFlake = { (artifact: Artifact) in artifact.path.description.hasPrefix("flake/") }
-    let tree = ArtifactTree(draft.artifacts.filter { !isFlake($0) }, collisions: &collisions)
+    let isInFlake = { (artifact: Artifact) in artifact.path.description.hasPrefix("flake/") }
+    let tree = ArtifactTree(draft.artifacts.filter { !isInFlake($0) }, collisions: &collisions)
     for path in collisions {
-      let places = draft.artifacts.filter { $0.path == path }.compactMap(\.origin.span)
+      let spans = draft.artifacts.filter { $0.path == path }.compactMap(\.origin.span)
       report.add(
         Diagnostic(
           PipelineRules.pathTwice, "two files of a node would be written to \(path)",
-          at: places.last ?? draft.node.name.span,
-          related: places.dropLast().map { Label("the first", at: $0) },
+          at: spans.last ?? draft.node.name.span,
+          related: spans.dropLast().map { Label("the first", at: $0) },
           help: "change one of the two paths",
           node: draft.node.name.value.description))
     }
     guard !report.hasErrors else { return Checked(nil, report) }
-    return Checked(
-      NodeProducts(
-        node: draft.node, source: source, tree: tree, flake: draft.artifacts.filter(isFlake),
-        inputs: draft.inputs), report)
+    let products = NodeProducts(
+      node: draft.node, source: source, tree: tree, flake: draft.artifacts.filter(isInFlake),
+      inputs: draft.inputs)
+    return Checked(products, report)
   }
-}
-
-extension BuildEnvironment {
-  /// For checks: nothing is minted, nothing is read, and that nobody can sign is no news.
-  static let none = BuildEnvironment(
-    toolVersion: "",
-    signing: BundleSigning(signers: [
-      BundleSigning.Signer(name: "", publicKey: Array(repeating: 0, count: 32)) { _ in
-        Array(repeating: 0, count: 64)
-      }
-    ]),
-    frame: { _, _, _ in nil }, fingerprint: { _, _ in nil }, text: { _ in [] }, place: { _ in nil },
-    makesViews: false)
 }

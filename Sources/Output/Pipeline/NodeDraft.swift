@@ -1,87 +1,30 @@
 internal import Artifacts
-internal import BootSimulation
-public import BundleEmission
-public import Diagnostics
-public import Digests
+internal import Diagnostics
+internal import Digests
 internal import DiskPlanning
-public import FleetModel
-public import NetbootEmission
-internal import NixEmission
-internal import Pictures
-internal import Reports
+internal import FleetModel
 internal import SystemdUnits
-internal import UnitGraphs
 
-/// A node between resolving and writing: everything emitters share, worked out once.
+/// A resolved and planned node, which is what each generator in `ArtifactCatalogue` works from.
 struct NodeDraft {
   let node: Node
   let fleet: Fleet
+  /// The plan of the node's disks, or `nil` if it has no layout.
   let plan: DiskPlan?
   let shape: UnitShape
+  /// The digest of everything that the node's files are made from.
   let inputs: SHA256Digest
   let environment: BuildEnvironment
-  /// What emitters made so far: later ones, as the bundle, are views of it.
+  /// The files that were generated so far. Later outputs, such as the bundle, are made from them.
   var artifacts: [Artifact] = []
-  /// What was found so far.
-  var findings = Report()
+  /// The findings so far, which the node's report shows.
+  var findings: Report = .init()
 
   var units: [UnitFile] { shape.units }
 
-  /// The artifacts below a folder of the node.
-  func artifacts(below folder: String) -> [Artifact] {
-    let prefix = folder + "/"
+  /// Returns the files that were generated so far below one of the node's directories.
+  func artifacts(below directory: String) -> [Artifact] {
+    let prefix = directory + "/"
     return artifacts.filter { $0.path.description.hasPrefix(prefix) }
-  }
-}
-
-/// What a build brings besides the profiles.
-public struct BuildEnvironment: Sendable {
-  /// The version of this tool.
-  public var toolVersion: String
-  /// Whose signatures bundles carry.
-  public var signing: BundleSigning
-  /// Compresses a file for bundles, once, and says how long it is then.
-  public var frame: BundleEmission.FrameSize
-  /// SHA-256 of a certificate's DER, once it is minted.
-  public var fingerprint: @Sendable (SecretReference, Name) -> SHA256Digest?
-  /// The text of a file of the fleet's folder, for what profiles include as it is.
-  public var text: @Sendable (String) -> [UInt8]?
-  /// The name of a profile's line in the fleet's folder, `services/iam.yaml:12`, for what reports explain.
-  public var place: @Sendable (Span) -> String?
-  /// Whether pages, pictures, attestations and Nix files are made. They are views of the rest, and nothing is found in them.
-  public var makesViews: Bool
-  /// Returns the boot image for a node's `netboot` directory, if the build has one.
-  public var bootImage: @Sendable (Node) -> StaticImage? = { _ in nil }
-  /// Units that are linted already.
-  let lint = LintMemo()
-  /// Modules of units that are printed already.
-  let services = SharedServices()
-  /// Trees that are listed already.
-  let trees: BundleTrees.Shared = BundleTrees.Shared()
-  /// Scores that are known already.
-  let exposures = ExposureMemo()
-  /// The same for all units of a node.
-  let unitRows = Memo<UnitShape, [NodePage.Unit]>()
-  /// Boots that are simulated already.
-  let timelines = Memo<BootForecast.Key, Timeline?>()
-  /// Graphs that are worked out already, with the units that they were made of.
-  let views = Memo<UnitShape, (shape: UnitShape, view: GraphView)>()
-  /// Unit pictures that are drawn already.
-  let unitPictures = Memo<UnitPictureKey, UnitPicturePieces>()
-
-  /// Makes an environment.
-  public init(
-    toolVersion: String, signing: BundleSigning, frame: @escaping BundleEmission.FrameSize,
-    fingerprint: @escaping @Sendable (SecretReference, Name) -> SHA256Digest?,
-    text: @escaping @Sendable (String) -> [UInt8]?, place: @escaping @Sendable (Span) -> String?,
-    makesViews: Bool = true
-  ) {
-    self.makesViews = makesViews
-    self.toolVersion = toolVersion
-    self.signing = signing
-    self.frame = frame
-    self.fingerprint = fingerprint
-    self.text = text
-    self.place = place
   }
 }

@@ -30,7 +30,9 @@ struct Site {
     patience: Int = 0, fleet: String = "lab", from sources: ArtifactSources? = nil,
     _ work: nonisolated(nonsending) (borrowing FleetStage) async throws -> Value
   ) async throws -> Value {
-    try await FleetStage.with(out: out, fleet: fleet, sources: sources ?? self.sources, patience: patience) {
+    try await FleetStage.withStage(
+      forFleet: fleet, in: out, sources: sources ?? self.sources, lockTimeout: patience
+    ) {
       stage async throws(StagingError) -> Result<Value, any Error> in
       do { return .success(try await work(stage)) } catch { return .failure(error) }
     }.get()

@@ -144,14 +144,14 @@ import Testing
           if round == 0 {
             let others = try tree([text(kept + "/own/a.nix", "a"), text(kept + "/disko.nix", "b")])
             files += try stage.writer.write(others).files
-            try stage.writeSums(of: files, kept: [])
+            try stage.writeChecksums(of: files, keptPaths: [])
           } else if round == 1 {
             let path = try #require(ArtifactPath(kept))
-            #expect(try stage.keep(path))
-            try stage.writeSums(of: files, kept: [path])
+            #expect(try stage.keepPreviousEntry(at: path))
+            try stage.writeChecksums(of: files, keptPaths: [path])
           } else {
             // The fleet has lost the node: nothing of it is foreign.
-            try stage.writeSums(of: files, kept: [])
+            try stage.writeChecksums(of: files, keptPaths: [])
           }
           try stage.commit()
         }
@@ -171,12 +171,12 @@ import Testing
       }
 
       try await site.stage { second in
-        let former = try second.former()
+        let former = try second.listPreviousEntries()
         #expect(former == ["flake", "node01", "node02"])
         _ = try second.writer.write(tree([text("only", "new")]), node: "node01")
         _ = try second.writer.write(tree([text("flake/nodes/node01/disko.nix", "changed")]))
         let kept = try ["node02", "flake/nodes/node02", "node03", "flake/none/x"].map { path in
-          try second.keep(#require(ArtifactPath(path)))
+          try second.keepPreviousEntry(at: #require(ArtifactPath(path)))
         }
         #expect(kept == [true, true, false, false])
         try second.commit()

@@ -50,7 +50,7 @@ struct NewBootImages {
     throws(StagingError) -> [Name: StaticImage]
   {
     let machines = Dictionary(imageSet.machines.map { ($0.node, $0) }) { first, _ in first }
-    let builtNodes = try stage.former()
+    let builtNodes = try stage.listPreviousEntries()
     let digests = FileDigests()
     var sources: [SHA256Digest: StaticImage.Source] = [:]
     var images: [Name: StaticImage] = [:]

@@ -42,7 +42,7 @@ struct BuiltSecrets {
       references.compactMapValues(\.declared).filter {
         keys.contains($0.value) || inputs.context.fleet.secrets[$0.value]?.kind.value == .key32
       }.keys)
-    former = FormerSecrets("\(inputs.former)/\(node.name.value)")
+    former = FormerSecrets("\(inputs.previousOutput)/\(node.name.value)")
     former.complete(with: sources, inputs)
     for (path, reference) in references.sorted(by: { $0.key < $1.key }) {
       guard let source = sources[path] else { continue }

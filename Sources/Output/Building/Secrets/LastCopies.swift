@@ -55,10 +55,10 @@ struct LastCopies: Sendable {
       report.add(
         Diagnostic(
           PipelineRules.lastCopy,
-          "\(inputs.store.path) lacks secrets of the previous build, so \(inputs.former) keeps \(Self.list(kept))",
+          "\(inputs.store.path) lacks secrets of the previous build, so \(inputs.previousOutput) keeps \(Self.list(kept))",
           at: nil,
           help:
-            "restore the secret store, or name it with --secrets; if it is lost, back up \(inputs.former): it may have the last copies"
+            "restore the secret store, or name it with --secrets; if it is lost, back up \(inputs.previousOutput): it may have the last copies"
         ))
     }
     guard !displaced.isEmpty else { return report }
