@@ -10,7 +10,7 @@ struct DroppedItem: Hashable, Sendable {
   /// The list that replaced the inherited one.
   let list: YAMLEntry
 
-  var isSSHKey: Bool { list.key == "authorized-keys" }
+  var isSSHKey: Bool { list.key == AccessKeys.authorizedKeys.name }
   /// The name for a message. An ssh key is known by its end, which has the comment.
   var shortName: String { isSSHKey ? "the key …" + name.suffix(30) : name }
 }
@@ -39,9 +39,9 @@ struct DroppedItemCheck {
     let dropped = node.droppedItems + overridden.values.flatMap(\.droppedItems)
     guard !dropped.isEmpty else { return }
     let services = node.services.compactMap { overridden[$0.value] ?? declared[$0.value] }
-    let packageLists = ([node.tree] + services.map(\.tree)).compactMap { $0["packages"] }
-    let installed = Set(packageLists.flatMap(\.elements).compactMap(\.scalarText))
-    let lost = dropped.filter { $0.list.key != "packages" || !installed.contains($0.name) }
+    let packages = node.tree[NodeKeys.packages] + services.flatMap { $0.tree[ServiceKeys.packages] }
+    let installed = Set(packages.map(\.value))
+    let lost = dropped.filter { $0.list.key != NodeKeys.packages.name || !installed.contains($0.name) }
     for items in Dictionary(grouping: lost, by: \.list).values {
       nodesByLoss[items, default: []].append(node.name.value.description)
     }

@@ -36,27 +36,28 @@ struct EffectCheck {
 
   /// - Parameter overridden: The services that differ on this node, each with its overrides.
   mutating func add(
-    _ node: ComposedNode, settings: NodeSettings, declared: [Name: ServiceTemplate],
+    _ node: ComposedNode, decoder: NodeDecoder, declared: [Name: ServiceTemplate],
     overridden: [Name: YAMLNode]
   ) {
     // What contradicts the target is an error already.
-    guard !settings.report.hasErrors else { return }
-    let circumstances = circumstances(of: node, settings, overridden)
+    guard !NodeSettingsCheck(node.tree, networks: decoder.fleet.networks).report.hasErrors else { return }
+    let circumstances = circumstances(of: node, decoder, overridden)
     var found = Self.findings(in: node.tree, .object(NodeKeys.composedSchema), path: [], circumstances)
     let general = shared(.fleet, circumstances) { [fleet] in
-      let entries = fleet.entries.filter { $0.key != "networks" }
+      let entries = fleet.entries.filter { $0.key != FleetKeys.networks.name }
       return (YAMLNode(content: .mapping(entries), span: fleet.span), FleetKeys.schema, [])
     }
     fleetWide.formUnion(general.map(\.finding))
     found += general
-    for network in settings.entry.addresses.map(\.network) + settings.entry.automatic.map(\.network) {
-      guard let tree = fleet["networks"]?[network.description] else { continue }
+    for network in decoder.entry.addresses.map(\.network) + decoder.entry.automatic.map(\.network) {
+      guard let tree = fleet[FleetKeys.networks]?.member(named: network.description) else { continue }
       found += shared(.network(network), circumstances) {
-        (tree, NetworkKeys.schema, ["networks", network.description])
+        (tree, NetworkKeys.schema, [FleetKeys.networks.name, network.description])
       }
     }
     // Where the services have no effect as a whole, their keys need no findings of their own.
-    for service in found.contains(where: { $0.finding.path == "services" }) ? [] : node.services.map(\.value)
+    for service in found.contains(where: { $0.finding.path == NodeKeys.services.name })
+      ? [] : node.services.map(\.value)
     {
       if let tree = overridden[service] {
         found += Self.findings(in: tree, .object(ServiceKeys.document), path: [], circumstances)
@@ -96,24 +97,25 @@ struct EffectCheck {
     return report
   }
 
-  private func circumstances(of node: ComposedNode, _ settings: NodeSettings, _ overridden: [Name: YAMLNode])
+  private func circumstances(of node: ComposedNode, _ decoder: NodeDecoder, _ overridden: [Name: YAMLNode])
     -> Effect.Circumstances
   {
-    let outputs = settings.outputs(isNixOS: node.isNixOS)
-    let firstBoot = settings.firstBoot
+    let outputs = node.tree.nodeOutputs
+    let target = decoder.decodeTarget()
+    let firstBoot = decoder.decodeFirstBoot()
     let readsRole = node.services.contains { service in
       overridden[service.value].map(Self.readsRole) ?? roleReaders.contains(service.value)
     }
     return Effect.Circumstances(
-      isNixOS: node.isNixOS, hasApt: settings.target.hasApt, outputs: outputs,
-      isInstallable: settings.target.isInstallable && node.tree["disk"] != nil,
-      hasNetworkFiles: node.tree.sourced("networkd", Grammar.truth)?.value ?? false,
+      isNixOS: node.isNixOS, hasApt: target.hasApt, outputs: outputs,
+      isInstallable: target.isInstallable && node.tree.contains(NodeKeys.disk),
+      hasNetworkFiles: node.tree[NodeKeys.networkd].value,
       hasFirstBoot: firstBoot.isEnabled.value, hasClusterHealth: firstBoot.clusterHealth.value,
-      readsRole: readsRole || (fleet["cluster-config"] != nil && outputs.contains(.extraFiles)))
+      readsRole: readsRole || (fleet.contains(FleetKeys.clusterConfig) && outputs.contains(.extraFiles)))
   }
 
   private static func readsRole(_ node: YAMLNode) -> Bool {
-    node["node"]?.scalarText == "role" || node.elements.contains(where: readsRole)
+    node[written: ReferenceKeys.node]?.scalarText == "role" || node.elements.contains(where: readsRole)
       || node.entries.contains { readsRole($0.value) }
   }
 

@@ -246,19 +246,18 @@ public struct FleetResolution {
     let ownTemplates = addDifferences(of: node, to: &entry, context)
     droppedItems.add(node, declared: context.templates, overridden: ownTemplates)
     let overridden = ownTemplates.mapValues(\.tree)
-    let settings = NodeSettings(
-      tree: node.tree, entry: entry, fleet: context.fleet, fullName: context.fleet.fullName(of: entry))
+    let decoder = NodeDecoder(tree: node.tree, entry: entry, fleet: context.fleet)
     if context.fleet.hasOwnFlake {
       let services = entry.services.compactMap { overridden[$0] ?? context.templates[$0]?.tree }
       for tree in services where tree.contains(ServiceKeys.existingUnit) {
         OwnFlakeFilter.removeKeys(from: tree, except: OwnFlakeKeys.service, report: &report)
       }
     } else {
-      effects.add(node, settings: settings, declared: context.templates, overridden: overridden)
-      if node.isNixOS { assignFlakeGroup(to: node, access: settings.access) }
+      effects.add(node, decoder: decoder, declared: context.templates, overridden: overridden)
+      if node.isNixOS { assignFlakeGroup(to: node, access: decoder.decodeAccess()) }
     }
-    if let secret = settings.powerSecret { powerUses[secret.value] = secret.origin }
-    if let power = settings.power {
+    if let secret = decoder.decodePowerSecret() { powerUses[secret.value] = secret.origin }
+    if let power = decoder.decodePower() {
       let system: String = power.system.map { "system \($0.value) of " } ?? ""
       entry.bmc = Sourced("\(system)BMC \(power.endpoint)", power.address.origin)
     }

@@ -9,7 +9,8 @@ enum ParameterResolution {
     var values: [Name: Sourced<String>] = [:]
     for (name, parameter) in template.parameters { values[name] = parameter.standard }
     let service = template.fixed.name.value
-    for (name, node) in settings?["parameters"]?.named(service.description) ?? [] {
+    for entry in settings?[NodeKeys.parameters]?.member(named: service.description)?.entries ?? [] {
+      guard let name = Name(entry.key).map({ Sourced($0, entry.origin) }) else { continue }
       guard let parameter = template.parameters[name.value] else {
         let known = template.parameters.keys.map(\.description).sorted()
         report.add(
@@ -18,7 +19,7 @@ enum ParameterResolution {
             help: Suggestion.nearest(to: name.value.description, in: known).map { "did you mean \($0)?" }))
         continue
       }
-      guard let value = node.sourced({ $0 }) else { continue }
+      guard let value = entry.value.sourcedText else { continue }
       if !parameter.type.grammar.accepts(value.value) {
         report.add(
           Diagnostic(

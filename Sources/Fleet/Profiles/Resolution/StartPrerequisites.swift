@@ -14,7 +14,7 @@ struct StartPrerequisites {
       prerequisites[name, default: []].insert(dependency.service.value)
       if dependency.point == .healthy { awaitedServices[name, default: []].insert(dependency.service.value) }
     }
-    if let quorum = template.tree["health"]?["ready"]?.sourced("quorum", Name.init),
+    if let quorum = template.tree[ServiceKeys.health]?[HealthKeys.ready]?[ProbeKeys.quorum],
       let group = groups[quorum.value]
     {
       prerequisites[name, default: []].insert(group.service.value)

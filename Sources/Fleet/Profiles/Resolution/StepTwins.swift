@@ -9,7 +9,9 @@ struct StepTwins {
 
   mutating func add(_ node: ComposedNode) {
     guard node.overrides.isEmpty else { return }
-    let target: [String?] = (node.tree["target"]?.entries ?? []).flatMap { [$0.key, $0.value.scalarText] }
+    let target: [String?] = (node.tree[NodeKeys.target]?.entries ?? []).flatMap {
+      [$0.key, $0.value.scalarText]
+    }
     let kind: [String?] = target + [nil] + node.services.map { $0.value.description }
     kinds[kind] = kinds[kind] ?? node.name.value
     firsts[node.name.value] = kinds[kind]

@@ -17,14 +17,17 @@ enum UnmanagedNetworks {
     example: "networks: {mesh: {managed: false, mtu: 1420}}",
     instead: "networks: {mesh: {managed: false, cidr: 10.21.0.0/24}}")
 
-  private static let allowedKeys: Set<String> = ["cidr", "managed", "names"]
+  private static let allowedKeys: Set<String> = [
+    NetworkKeys.cidr.name, NetworkKeys.managed.name, NetworkKeys.names.name,
+  ]
 
   static func report(onNetwork name: Name, declaredAs node: YAMLNode) -> Report {
     var report = Report()
-    if node["cidr"] == nil {
+    if !node.contains(NetworkKeys.cidr) {
       report.add(
         Diagnostic(
-          rule, "network \(name) has `managed: false`, but no cidr", at: node["managed"]?.span,
+          rule, "network \(name) has `managed: false`, but no cidr",
+          at: node[written: NetworkKeys.managed]?.span,
           help: "add the block of its addresses, such as `cidr: 100.64.0.0/10` for Tailscale"))
     }
     for entry in node.entries where !allowedKeys.contains(entry.key) {

@@ -10,11 +10,15 @@ public struct NodeDoubts: Sendable {
   /// The errors that leave open how it is reached.
   var access: Report = Report()
 
-  private static let accessKeys: [[String]] =
-    ["ssh", "user", "port", "jump"].map { ["access", $0] }
-    + ["addresses", "links", "hostname", "roles", "target"].map { [$0] }
+  private static let accessKeys: [[String]] = [
+    [NodeKeys.access.name, AccessKeys.ssh.name], [NodeKeys.access.name, AccessKeys.user.name],
+    [NodeKeys.access.name, AccessKeys.port.name], [NodeKeys.access.name, AccessKeys.jump.name],
+    [NodeKeys.addresses.name], [NodeKeys.links.name], [NodeKeys.hostname.name], [NodeKeys.roles.name],
+    [NodeKeys.target.name],
+  ]
   private static let readinessKeys: [[String]] = [
-    ["existing-unit"], ["unit-name"], ["instances"], ["health"],
+    [ServiceKeys.existingUnit.name], [ServiceKeys.unitName.name], [ServiceKeys.instances.name],
+    [ServiceKeys.health.name],
   ]
 
   public init() {}
@@ -25,11 +29,12 @@ public struct NodeDoubts: Sendable {
   init(_ node: ComposedNode, own: [Damage], composition: Report, in context: FleetContext) {
     let profiles: ProfileSet = context.profiles
     let damage: [Damage] =
-      profiles.damage.inside("defaults") + node.roles.flatMap { profiles.roles[$0.value]?.damage ?? [] } + own
+      profiles.damage.inside(FleetKeys.defaults.name)
+      + node.roles.flatMap { profiles.roles[$0.value]?.damage ?? [] } + own
     access = damage.findings(about: Self.accessKeys)
-    access.merge(profiles.damage.findings(about: [["uses"], ["flake"]]))
-    membership = damage.findings(about: [["services"]])
-    membership.merge(profiles.damage.findings(about: [["groups"]]))
+    access.merge(profiles.damage.findings(about: [[FleetKeys.uses.name], [FleetKeys.flake.name]]))
+    membership = damage.findings(about: [[NodeKeys.services.name]])
+    membership.merge(profiles.damage.findings(about: [[FleetKeys.groups.name]]))
     for name in node.services.map(\.value) where context.group(of: name) != nil {
       membership.merge((profiles.services[name]?.damage ?? []).findings(about: Self.readinessKeys))
     }
@@ -40,7 +45,9 @@ public struct NodeDoubts: Sendable {
     services = Set(
       node.services.map(\.value).filter { name in
         context.isBroken(name) || profiles.services[name]?.damage.isEmpty == false
-          || damage.findings(about: [["override", "\(name)"], ["parameters", "\(name)"]]).hasErrors
+          || damage.findings(about: [
+            [NodeKeys.override.name, "\(name)"], [NodeKeys.parameters.name, "\(name)"],
+          ]).hasErrors
       })
   }
 }

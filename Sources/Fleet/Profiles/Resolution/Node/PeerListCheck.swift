@@ -7,13 +7,16 @@ enum PeerListCheck {
   static func report(on service: Service, declared: ServiceTemplate, evaluation: Evaluation) -> Report {
     var report = Report()
     let actual = service.plainVariables
-    let trees = [declared.tree["environment"], declared.tree["environment-file"]?["entries"]]
-    for entry in trees.compactMap({ $0 }).flatMap(\.entries) where entry.value["each"] != nil {
+    let trees = [
+      declared.tree[ServiceKeys.environment],
+      declared.tree[ServiceKeys.environmentFile]?[EnvironmentFileKeys.entries],
+    ]
+    for entry in trees.compactMap({ $0 }).flatMap(\.entries) where entry.value.contains(ReferenceKeys.each) {
       var evaluation = evaluation
       guard let given = actual.first(where: { $0.name.value.description == entry.key }),
         let expected = evaluation.evaluateText(entry.value), given.value.value != expected.value
       else { continue }
-      let separator = entry.value["join"]?.scalarText ?? ","
+      let separator = entry.value[ReferenceKeys.join]?.value ?? ","
       let wanted = parts(expected.value, separator)
       let found = parts(given.value.value, separator)
       let missing = wanted.subtracting(found).sorted()

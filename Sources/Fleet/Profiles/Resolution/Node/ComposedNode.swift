@@ -60,8 +60,8 @@ struct ComposedNode: Sendable {
     _ file: YAMLNode, in profiles: ProfileSet, _ bases: inout Bases
   ) -> Checked<ComposedNode> {
     var report = Report()
-    guard let name = file.sourced("node", Name.init) else { return Checked(nil, report) }
-    let roles = file.list("roles", Name.init)
+    guard let name = file[NodeKeys.node] else { return Checked(nil, report) }
+    let roles = file[NodeKeys.roles]
     for role in roles where profiles.roles[role.value] == nil {
       unknown(MeaningRules.unknownRole, "role", role, profiles.roles.keys, &report)
     }
@@ -72,8 +72,7 @@ struct ComposedNode: Sendable {
     var tree = composition.merge(base.tree, settings(of: file), as: NodeKeys.schema)
     let layers = base.layers + [file]
     // Outputs come last: a later file may change the system, and with it what `outputs+` adds to.
-    composition.standardOutputs = Output.defaults(
-      isNixOS: tree["target"]?["distribution"] == nil)
+    composition.standardOutputs = Output.defaults(isNixOS: tree.targetsNixOS)
     for change in layers.flatMap({ $0.entries.filter(isOutputs) }) {
       tree = composition.merge(
         tree, YAMLNode(content: .mapping([change]), span: tree.span), as: NodeKeys.schema)
@@ -87,7 +86,8 @@ struct ComposedNode: Sendable {
     if !profiles.compatibility.includes(.acceptedMergeRules) { report.merge(composition.changedMeanings) }
     let services = services(in: tree, profiles, &report)
     isWhole = isWhole && services.allSatisfy { profiles.services[$0.value]?.isWhole ?? true }
-    let settled = layers.flatMap { $0.named("override") } + tree.named("parameters")
+    let settled =
+      layers.flatMap { $0.namedEntries(in: NodeKeys.override) } + tree.namedEntries(in: NodeKeys.parameters)
     for (service, _) in settled where profiles.services[service.value] == nil {
       unknown(MeaningRules.unknownService, "service", service, profiles.services.keys, &report)
     }
@@ -109,12 +109,11 @@ struct ComposedNode: Sendable {
   /// The missing keys of the system disk, if the node boots from the network.
   private static func discoverable(of missing: Report, in tree: YAMLNode) -> Report {
     var found: Report = Report()
-    let isNixOS: Bool = tree["target"]?["distribution"] == nil
-    guard let disk = tree["disk"], NodeSettings.outputs(in: tree, isNixOS: isNixOS).contains(.netboot) else {
+    guard let disk = tree[NodeKeys.disk], tree.nodeOutputs.contains(.netboot) else {
       return found
     }
     for finding in missing.diagnostics where finding.span == disk.span { found.add(finding) }
-    if isNixOS, disk["device"] == nil, let serial = disk.text("serial") {
+    if tree.targetsNixOS, !disk.contains(DiskKeys.device), let serial = disk[DiskKeys.serial] {
       found.add(DiskIdentity.missingDevice(beside: serial))
     }
     return found
@@ -123,8 +122,8 @@ struct ComposedNode: Sendable {
   private static func overrides(in layers: [YAMLNode]) -> [Name: [YAMLNode]] {
     var overrides: [Name: [YAMLNode]] = [:]
     for layer in layers {
-      if layer["override"]?.isUnset ?? false { overrides.removeAll() }
-      for (service, node) in layer.named("override") {
+      if layer[NodeKeys.override]?.isUnset ?? false { overrides.removeAll() }
+      for (service, node) in layer.namedEntries(in: NodeKeys.override) {
         if node.isUnset {
           overrides[service.value] = nil
         } else {
@@ -139,7 +138,7 @@ struct ComposedNode: Sendable {
     Name
   >] {
     var services: [Sourced<Name>] = []
-    for service in tree.list("services", Name.init) {
+    for service in tree[NodeKeys.services] {
       if profiles.services[service.value] == nil {
         unknown(MeaningRules.unknownService, "service", service, profiles.services.keys, &report)
       } else if !services.contains(where: { $0.value == service.value }) {
@@ -153,8 +152,9 @@ struct ComposedNode: Sendable {
   /// many nodes.
   private static func unused(in file: YAMLNode, name: Name, services: [Sourced<Name>]) -> Report {
     var report = Report()
-    for key in ["override", "parameters"] {
-      for (service, _) in file.named(key) where !services.contains(where: { $0.value == service.value }) {
+    for key in [NodeKeys.override, NodeKeys.parameters] {
+      for (service, _) in file.namedEntries(in: key)
+      where !services.contains(where: { $0.value == service.value }) {
         report.add(
           Diagnostic(
             MeaningRules.settingWithoutService, "\(name) does not run \(service.value)", at: service.span,
@@ -166,14 +166,14 @@ struct ComposedNode: Sendable {
 
   /// What is composed into one tree: neither names nor overrides, and not yet outputs.
   private static func settings(of layer: YAMLNode) -> YAMLNode {
-    let others = ["node", "roles", "role", "override"]
+    let others = [NodeKeys.node.name, NodeKeys.roles.name, RoleKeys.role.name, NodeKeys.override.name]
     return YAMLNode(
       content: .mapping(layer.entries.filter { !others.contains($0.key) && !isOutputs($0) }), span: layer.span
     )
   }
 
   private static func isOutputs(_ entry: YAMLEntry) -> Bool {
-    ListOperator.split(entry.key).name == "outputs"
+    ListOperator.split(entry.key).name == NodeKeys.outputs.name
   }
 
   private static func unknown(
@@ -198,24 +198,24 @@ struct ComposedNode: Sendable {
 
   /// Whether anything of a service differs here from how it is declared.
   func changes(_ service: Name) -> Bool {
-    overrides[service] != nil || tree["parameters"]?[service.description] != nil
+    overrides[service] != nil || tree[NodeKeys.parameters]?.member(named: service.description) != nil
   }
 
   /// The system the node gets or has.
-  var isNixOS: Bool { tree["target"]?["distribution"] == nil }
+  var isNixOS: Bool { tree.targetsNixOS }
 
   /// Links in order, the short form (`mac`, `addresses`) as one link.
   var linkNodes: [(name: Sourced<Name>, node: YAMLNode)] {
-    if tree["links"] != nil { return tree.named("links") }
-    guard let mac = tree["mac"] ?? tree["addresses"] else { return [] }
-    let network = tree.named("addresses").first?.name
+    if tree.contains(NodeKeys.links) { return tree.namedEntries(in: NodeKeys.links) }
+    guard let mac = tree[written: NodeKeys.mac] ?? tree[NodeKeys.addresses] else { return [] }
+    let network = tree.namedEntries(in: NodeKeys.addresses).first?.name
     guard let name = network ?? Name("lan").map({ Sourced($0, mac.origin) }) else { return [] }
-    let entries = tree.entries.filter { $0.key == "mac" || $0.key == "addresses" }
+    let entries = tree.entries.filter { $0.key == NodeKeys.mac.name || $0.key == NodeKeys.addresses.name }
     return [(name, YAMLNode(content: .mapping(entries), span: mac.span))]
   }
 
   /// The mappings that may have `addresses`: the links, and beside `links` the node itself.
   var addressHolders: [YAMLNode] {
-    linkNodes.map(\.node) + (tree["links"] != nil && tree["addresses"] != nil ? [tree] : [])
+    linkNodes.map(\.node) + (tree.contains(NodeKeys.links) && tree.contains(NodeKeys.addresses) ? [tree] : [])
   }
 }

@@ -21,18 +21,19 @@ enum HardwareReading {
       let line = text.prefix(Int(finding?.span?.start ?? 0)).count { $0 == UInt8(ascii: "\n") } + 1
       throw Failure(reason: "\(finding?.message ?? "no value") in line \(line)")
     }
-    guard let system = tree["system"]?.scalarText, let hardware = tree["hardware"],
-      tree["version"]?.scalarText != nil
+    guard let system = tree.member(named: "system")?.scalarText,
+      let hardware = tree.member(named: "hardware"),
+      tree.member(named: "version")?.scalarText != nil
     else {
-      let missing = ["version", "system", "hardware"].filter { tree[$0] == nil }
+      let missing = ["version", "system", "hardware"].filter { tree.member(named: $0) == nil }
       throw Failure(
         reason: missing.isEmpty
           ? "its keys have other types" : "it has no " + missing.joined(separator: " and no "))
     }
     var report = HardwareReport(
       path: path, system: system, firmware: firmware(tree),
-      disks: (hardware["disk"]?.elements ?? []).compactMap(disk))
-    report.isVirtual = tree["virtualisation"]?.scalarText.map { $0 != "none" }
+      disks: (hardware.member(named: "disk")?.elements ?? []).compactMap(disk))
+    report.isVirtual = tree.member(named: "virtualisation")?.scalarText.map { $0 != "none" }
     return report
   }
 
@@ -75,7 +76,7 @@ enum HardwareReading {
   }
 
   private static func firmware(_ report: YAMLNode) -> DiskRequest.Firmware? {
-    switch report["uefi"]?["supported"]?.scalarText {
+    switch report.member(named: "uefi")?.member(named: "supported")?.scalarText {
     case "true": .uefi
     case "false": .bios
     default: nil
@@ -83,17 +84,20 @@ enum HardwareReading {
   }
 
   private static func disk(_ node: YAMLNode) -> HardwareReport.Disk? {
-    let names = node["unix_device_names"]?.elements.compactMap(\.scalarText) ?? []
-    guard !names.isEmpty, node["is"]?["not_ready"]?.scalarText != "true" else { return nil }
-    let serial = node["serial"]?.scalarText.flatMap { $0.isEmpty ? nil : $0 }
+    let names = node.member(named: "unix_device_names")?.elements.compactMap(\.scalarText) ?? []
+    guard !names.isEmpty, node.member(named: "is")?.member(named: "not_ready")?.scalarText != "true" else {
+      return nil
+    }
+    let serial = node.member(named: "serial")?.scalarText.flatMap { $0.isEmpty ? nil : $0 }
     return HardwareReport.Disk(names: names, size: size(node), serial: serial)
   }
 
   /// So many blocks of so many bytes.
   private static func size(_ node: YAMLNode) -> ByteCount? {
-    for resource in node["resources"]?.elements ?? [] where resource["type"]?.scalarText == "size" {
-      guard let count = resource["value_1"]?.scalarText.flatMap(UInt64.init),
-        let bytes = resource["value_2"]?.scalarText.flatMap(UInt64.init)
+    for resource in node.member(named: "resources")?.elements ?? []
+    where resource.member(named: "type")?.scalarText == "size" {
+      guard let count = resource.member(named: "value_1")?.scalarText.flatMap(UInt64.init),
+        let bytes = resource.member(named: "value_2")?.scalarText.flatMap(UInt64.init)
       else { continue }
       let (product, isTooLarge) = count.multipliedReportingOverflow(by: bytes)
       if !isTooLarge { return ByteCount(bytes: product) }

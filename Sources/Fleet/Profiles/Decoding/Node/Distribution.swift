@@ -12,7 +12,8 @@ enum Distribution {
 
   static func report(on target: YAMLNode) -> Report {
     var report = Report()
-    guard let distribution = target["distribution"], let name = distribution.scalarText else { return report }
+    guard let distribution = target[TargetKeys.distribution] else { return report }
+    let name = distribution.value
     guard known.contains(name) else {
       if let meant = Suggestion.nearest(to: name, in: known) {
         report.add(
@@ -22,8 +23,9 @@ enum Distribution {
       }
       return report
     }
-    if let system = KnownSystem.of(.distribution(id: name, version: target["version"]?.scalarText ?? "")),
-      let systemd = target.integer("systemd"), systemd.value > system.systemdVersion
+    let version = target[TargetKeys.version]
+    if let system = KnownSystem.of(.distribution(id: name, version: version?.value ?? "")),
+      let systemd = target[TargetKeys.systemd], systemd.value > system.systemdVersion
     {
       report.add(
         Diagnostic(
@@ -32,10 +34,10 @@ enum Distribution {
           help: "remove `systemd`"))
     }
     // VERSION_ID of all of them is a number, unlike VERSION_CODENAME.
-    if let version = target["version"], let text = version.scalarText, text.first?.isNumber != true {
+    if let version, version.value.first?.isNumber != true {
       report.add(
         Diagnostic(
-          ProfileRules.unknownDistribution, "\(name) has no version \(text)", at: version.span,
+          ProfileRules.unknownDistribution, "\(name) has no version \(version.value)", at: version.span,
           help: "set it to VERSION_ID in /etc/os-release of the node, such as \"12\""))
     }
     return report

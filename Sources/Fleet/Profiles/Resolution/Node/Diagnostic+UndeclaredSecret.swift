@@ -1,0 +1,13 @@
+internal import Diagnostics
+internal import FleetModel
+
+extension Diagnostic {
+  /// Returns the error for the name of a secret that is not among the fleet's `secrets`.
+  static func undeclaredSecret(_ name: Sourced<Name>, among secrets: [Name: SecretDeclaration]) -> Diagnostic
+  {
+    let nearest = Suggestion.nearest(to: "\(name.value)", in: secrets.keys.map(\.description).sorted())
+    return Diagnostic(
+      MeaningRules.unknownSecret, "no secret named \(name.value)", at: name.span,
+      help: nearest.map { "did you mean \($0)?" } ?? "declare it in fleet.yaml")
+  }
+}
