@@ -5,14 +5,28 @@ internal import YAMLSources
 struct KeySelection: Sendable {
   typealias Other = (path: String, span: Span)
 
+  /// The selected keys, each as the names that lead to it. `*` stands for any entry of a map.
   private(set) var paths: [[Substring]]
 
-  /// - Parameter paths: Such as `ports.*.tcp`. Each stands for all keys below it, too.
-  init(_ paths: String...) { self.paths = paths.map { $0.split(separator: ".") } }
+  /// Selects these keys at the top of a document, and everything below them.
+  init(keys: [any KeyDeclaration]) { paths = keys.map { [$0.name[...]] } }
 
-  func adding(_ more: String...) -> KeySelection {
-    var selection: KeySelection = self
-    selection.paths += more.map { $0.split(separator: ".") }
+  /// Returns this selection with more keys at the top of the document.
+  func adding(_ keys: [any KeyDeclaration]) -> KeySelection { adding(keys, below: []) }
+
+  /// Returns this selection with some keys of a section, such as `start`.
+  func adding(_ keys: [any KeyDeclaration], in section: Field) -> KeySelection {
+    adding(keys, below: [section.name[...]])
+  }
+
+  /// Returns this selection with some keys of every entry of a map, such as `ports`.
+  func adding(_ keys: [any KeyDeclaration], inEachOf map: Field) -> KeySelection {
+    adding(keys, below: [map.name[...], "*"])
+  }
+
+  private func adding(_ keys: [any KeyDeclaration], below parents: [Substring]) -> KeySelection {
+    var selection = self
+    selection.paths += keys.map { parents + [$0.name[...]] }
     return selection
   }
 
