@@ -159,7 +159,7 @@ import YAMLSources
     let over = try parse("mode: join\n", 2)
     var composition = Composition()
     let composed = composition.merge(base, over, as: NodeKeys.schema)
-    #expect(composed["mode"]?.span.source == SourceID(index: 2))
-    #expect(composed["hostname"]?.span.source == SourceID(index: 1))
+    #expect(composed[written: NodeKeys.mode]?.span.source == SourceID(index: 2))
+    #expect(composed[written: NodeKeys.hostname]?.span.source == SourceID(index: 1))
   }
 }

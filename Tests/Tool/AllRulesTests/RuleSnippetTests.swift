@@ -73,7 +73,7 @@ import YAMLSources
       DocumentKind.allCases.map(\.schema) + [SandboxKeys.schema, SettingsKeys.schema]
       + CredentialKeys.variants + ReferenceKeys.variants
     let keys = tree.entries.map { ListOperator.split($0.key).name }
-    let fitting = places.filter { place in keys.allSatisfy { place.field($0) != nil } }
+    let fitting = places.filter { place in keys.allSatisfy { place.field(named: $0) != nil } }
     let reports = (fitting.isEmpty ? places : fitting).map { schema in
       var validation = SchemaValidation(isComposed: true, source: [])
       validation.validate(tree, as: schema, key: "snippet")
