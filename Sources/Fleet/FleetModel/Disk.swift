@@ -221,15 +221,17 @@ public struct DiskRequest: Sendable {
     /// What it is made of: raw bytes cannot be typed at a console.
     public var kind: SecretDeclaration.Kind?
     /// What encrypts with it.
-    public var cipher = Sourced(Cipher.luks, .standard("encryption.type"))
+    public var cipher: Sourced<Cipher>
 
     /// Makes an encryption.
     public init(
-      secret: Sourced<Name>, scope: SecretDeclaration.Scope?, kind: SecretDeclaration.Kind?
+      secret: Sourced<Name>, scope: SecretDeclaration.Scope?, kind: SecretDeclaration.Kind?,
+      cipher: Sourced<Cipher>
     ) {
       self.secret = secret
       self.scope = scope
       self.kind = kind
+      self.cipher = cipher
     }
   }
 
@@ -300,7 +302,8 @@ public struct DiskRequest: Sendable {
   public init(
     layout: Sourced<Layout>, device: Sourced<TargetPath>, serial: Sourced<String>?,
     size: Sourced<ByteCount>, firmware: Sourced<Firmware>, boot: Sourced<ByteCount>,
-    volumeGroup: Sourced<Name>, volumes: [Volume]
+    generations: Sourced<Int>, generationSize: Sourced<ByteCount>, volumeGroup: Sourced<Name>,
+    volumes: [Volume]
   ) {
     self.layout = layout
     self.device = device
@@ -308,10 +311,10 @@ public struct DiskRequest: Sendable {
     self.size = size
     self.firmware = firmware
     self.boot = boot
+    self.generations = generations
+    self.generationSize = generationSize
     self.volumeGroup = volumeGroup
     self.volumes = volumes
-    generations = Sourced(5, .standard("disk.generations"))
-    generationSize = Sourced(ByteCount(bytes: 64 << 20), .standard("disk.generation-size"))
     others = []
     state = []
   }
@@ -418,9 +421,4 @@ extension DiskRequest {
     }
     return found
   }
-}
-
-extension PortNumber {
-  /// The port that a machine answers while its disk is locked: not that of the running system, whose host key is another.
-  public static let lockedDisk = PortNumber(unchecked: 2222)
 }

@@ -30,7 +30,9 @@ import Testing
   }
 
   private var encryption: DiskRequest.Encryption {
-    DiskRequest.Encryption(secret: here(unchecked(Name("disk"))), scope: .node, kind: .password)
+    DiskRequest.Encryption(
+      secret: here(unchecked(Name("disk"))), scope: .node, kind: .password,
+      cipher: Sourced(.luks, .standard("encryption.type")))
   }
 
   private func codes(_ request: DiskRequest) -> [String] {

@@ -9,6 +9,8 @@ extension DiskRequest {
     return DiskRequest(
       layout: here(layout), device: here(unchecked(TargetPath("/dev/disk/by-id/virtio-node01"))), serial: nil,
       size: here(ByteCount(bytes: 100 << 30)), firmware: here(.uefi), boot: here(ByteCount(bytes: 512 << 20)),
+      generations: Sourced(5, .standard("disk.generations")),
+      generationSize: Sourced(ByteCount(bytes: 64 << 20), .standard("disk.generation-size")),
       volumeGroup: Sourced(unchecked(Name("pool")), .standard("disk.group")),
       volumes: layout == .lvm ? [root, data] : [root])
   }

@@ -37,7 +37,9 @@ struct Fixture {
     node.disk = DiskRequest(
       layout: said(.lvm), device: said(try #require(TargetPath(device))), serial: nil,
       size: said(ByteCount(bytes: 100 << 30)), firmware: said(firmware),
-      boot: said(ByteCount(bytes: 512 << 20)), volumeGroup: said(try #require(Name("pool"))),
+      boot: said(ByteCount(bytes: 512 << 20)),
+      generations: said(5), generationSize: said(ByteCount(bytes: 64 << 20)),
+      volumeGroup: said(try #require(Name("pool"))),
       volumes: [])
   }
 }

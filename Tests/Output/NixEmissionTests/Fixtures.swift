@@ -108,6 +108,8 @@ enum Fixture {
       layout: written(.lvm, "layout"), device: path("/dev/disk/by-id/virtio-node01"),
       serial: written("node01", "serial"), size: written(ByteCount(bytes: 100 << 30), "size"),
       firmware: written(.uefi, "firmware"), boot: written(ByteCount(bytes: 512 << 20), "boot"),
+      generations: Sourced(5, .standard("disk.generations")),
+      generationSize: Sourced(ByteCount(bytes: 64 << 20), .standard("disk.generation-size")),
       volumeGroup: name("pool"),
       volumes: [
         DiskRequest.Volume(

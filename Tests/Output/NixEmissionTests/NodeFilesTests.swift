@@ -1,8 +1,8 @@
 import Artifacts
 import Diagnostics
 import DiskPlanning
-import FleetModel
 import Encodings
+import FleetModel
 import NixEmission
 import Requirements
 import SystemdUnits
@@ -297,7 +297,9 @@ import Testing
       node.disk = DiskRequest(
         layout: written(.zfs, "layout"), device: Fixture.path(device), serial: nil,
         size: written(ByteCount(bytes: 100 << 30), "size"), firmware: written(.uefi, "firmware"),
-        boot: written(ByteCount(bytes: 512 << 20), "boot"), volumeGroup: Fixture.name("pool"),
+        boot: written(ByteCount(bytes: 512 << 20), "boot"),
+        generations: Fixture.disk.generations, generationSize: Fixture.disk.generationSize,
+        volumeGroup: Fixture.name("pool"),
         volumes: [
           DiskRequest.Volume(
             name: Fixture.name("root"), size: written(.shared, "root.size"),

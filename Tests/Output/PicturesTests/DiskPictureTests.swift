@@ -24,7 +24,9 @@ import Testing
     return DiskRequest(
       layout: said(layout), device: said(try #require(TargetPath("/dev/disk/by-id/virtio-x"))),
       serial: said("x"), size: said(gibibytes(100)), firmware: said(firmware),
-      boot: said(ByteCount(bytes: 512 << 20)), volumeGroup: said(try #require(Name("pool"))), volumes: volumes
+      boot: said(ByteCount(bytes: 512 << 20)),
+      generations: said(5), generationSize: said(ByteCount(bytes: 64 << 20)),
+      volumeGroup: said(try #require(Name("pool"))), volumes: volumes
     )
   }
 

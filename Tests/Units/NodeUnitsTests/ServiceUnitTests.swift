@@ -174,7 +174,9 @@ import Testing
     node.disk = DiskRequest(
       layout: fixture.sourced(.lvm), device: try fixture.path("/dev/sda"), serial: nil,
       size: fixture.sourced(ByteCount(bytes: 1 << 36)), firmware: fixture.sourced(.uefi),
-      boot: fixture.sourced(ByteCount(bytes: 1 << 29)), volumeGroup: try fixture.name("vg"),
+      boot: fixture.sourced(ByteCount(bytes: 1 << 29)),
+      generations: fixture.sourced(5), generationSize: fixture.sourced(ByteCount(bytes: 64 << 20)),
+      volumeGroup: try fixture.name("vg"),
       volumes: [
         DiskRequest.Volume(
           name: try fixture.name("data"), size: fixture.sourced(.rest), format: fixture.sourced("ext4"),

@@ -30,10 +30,9 @@ struct DiskDecoder {
     let format = defaultFormat(for: layout.value, redundancy: redundancy?.value)
     var request = DiskRequest(
       layout: layout, device: device, serial: disk[DiskKeys.serial], size: size, firmware: firmware,
-      boot: disk[DiskKeys.boot], volumeGroup: disk[DiskKeys.group],
+      boot: disk[DiskKeys.boot], generations: disk[DiskKeys.generations],
+      generationSize: disk[DiskKeys.generationSize], volumeGroup: disk[DiskKeys.group],
       volumes: decodeVolumes(of: disk, defaultFormat: format))
-    request.generations = disk[DiskKeys.generations]
-    request.generationSize = disk[DiskKeys.generationSize]
     request.isNamedBySerial = !disk.contains(DiskKeys.device)
     request.redundancy = redundancy
     request.others = decodeDisks(in: DiskKeys.disks, of: disk)
@@ -67,7 +66,8 @@ struct DiskDecoder {
   func makePassphrase(from secret: Sourced<Name>) -> DiskRequest.Encryption {
     let declaration = secrets[secret.value]
     return DiskRequest.Encryption(
-      secret: secret, scope: declaration?.scope.value, kind: declaration?.kind.value)
+      secret: secret, scope: declaration?.scope.value, kind: declaration?.kind.value,
+      cipher: EncryptionKeys.type.defaultValue)
   }
 
   /// Returns an entry of `key-files`, or `nil` if its path or its secret is invalid.
