@@ -57,18 +57,6 @@ struct Field: KeyDeclaration {
     self.effect = effect
   }
 
-  init(
-    _ key: String, _ type: SchemaType, required: Bool = false, unless alternatives: [String] = [],
-    beside companions: [String] = [], added: Bool = true, needsExplicitReplacement: Bool = false,
-    _ summary: String,
-    default standard: Default? = nil, effect: Effect? = nil, example: String
-  ) {
-    self.init(
-      key, type: type, isRequired: required, unless: alternatives, beside: companions,
-      acceptsListOperators: added, needsExplicitReplacement: needsExplicitReplacement, summary: summary,
-      default: standard, effect: effect, example: example)
-  }
-
   /// Whether the key may be written as `key=` where profiles are merged.
   var acceptsReplaceOperator: Bool {
     switch type {

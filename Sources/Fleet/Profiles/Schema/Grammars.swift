@@ -318,11 +318,6 @@ enum Grammar {
     }
   }
 
-  static func choice<Word: RawRepresentable & CaseIterable>(_ type: Word.Type) -> ParsedGrammar<Word>
-  where Word.RawValue == String {
-    choice(type.allCases.map(\.rawValue)).parsed { Word(rawValue: $0) }
-  }
-
   /// Returns the grammar whose words are the raw values of the enum that the key's declaration names.
   static func cases<Word: RawRepresentable<String> & CaseIterable>() -> ParsedGrammar<Word> {
     choice(Word.allCases.map(\.rawValue)).parsed { Word(rawValue: $0) }

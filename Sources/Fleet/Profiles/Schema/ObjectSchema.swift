@@ -10,11 +10,6 @@ struct ObjectSchema: Sendable {
     fields = keys.map { $0.field }
   }
 
-  init(_ title: String, _ fields: [Field]) {
-    self.title = title
-    self.fields = fields
-  }
-
   /// Returns the key with this name, or `nil` if the mapping has no such key.
   func field(named name: String) -> Field? {
     fields.indices.first { fields[$0].name == name }.map { fields[$0] }

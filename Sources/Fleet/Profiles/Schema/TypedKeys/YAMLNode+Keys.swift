@@ -55,6 +55,9 @@ extension YAMLNode {
   /// This node's own text with its position, or `nil` if it is a list or a mapping.
   var sourcedText: Sourced<String>? { scalarText.map { Sourced($0, origin) } }
 
+  /// The texts of a node that is either a single value or a list of them, each with its position.
+  var sourcedTexts: [Sourced<String>] { sourcedText.map { [$0] } ?? elements.compactMap(\.sourcedText) }
+
   /// Where a profile wrote this node.
   var origin: Origin { .profile(span) }
 }
