@@ -68,6 +68,6 @@ def make_fleet_scenario(name: str, path: str, files: Tree) -> Scenario:
     lines += [f"imagegen check --profiles {path} --explain {node} {node} --format {format_name}"
               for node in nodes for format_name in ("text", "json")]
     # A fleet also builds if some of its secrets are missing, so `secrets` may fail.
-    secrets = f"imagegen secrets --profiles {path} || test $? = 1"
+    secrets = f"imagegen secrets --profiles {path} || test $? -le 2"
     return Scenario(name, lines, complete_fleet(path, files) | {"work/.gitignore": text_file("/secrets\n/out\n")},
                     [COMMIT_ALL, secrets, "git add -A && git commit -q --allow-empty -m 'Add the secret store'"])

@@ -3,16 +3,41 @@
 import difflib
 import re
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from .sandbox import Result
 
 SHOWN_LINES = 20
 SHOWN_COLUMNS = 240
-# Each mask has a pattern of command lines, a pattern of streams and paths, and the pattern of what to hide there.
+BOOT_SERVER = r"^imagegen (publish|boot|prove|serve)\b"
+ARMING = r"^imagegen (boot arm|publish .*--arm)\b"
+NEW_SECRETS = r"^imagegen (secrets(?! (show|set|accept|rename|remove)\b)|operators add|lab up)\b"
+
+
+class Mask(NamedTuple):
+    """Patterns for the text to ignore, and for the command lines and the streams or paths in which it is ignored."""
+
+    lines: str
+    places: str
+    text: bytes
+
+
 MASKS = [
-    (r"--version", r"standard output", rb" \(commit [^)]*\)|This build is not optimised.*\n"),
+    Mask(r"--version", r"^standard output", rb" \(commit [^)]*\)|This build is not optimised.*\n"),
     # The names of temporary directories, and the numbers of connections that are opened in parallel.
-    (r"", r"", rb"(?<=/tmp/imagegen)[a-z-]*[-.][A-Za-z0-9]{6}\b(/\d+\b)?"),
+    Mask(r"", r"", rb"(?<=/tmp/imagegen)[a-z-]*[-.][A-Za-z0-9]{6}\b(/\d+\b)?"),
+    # A PXE directory records when it was changed, and the inode of the installer.
+    Mask(BOOT_SERVER, r"/state/", rb'"(time|changed|inode)": ?"\d+"'),
+    Mask(BOOT_SERVER, r"^standard", rb"\d{4}-\d\d-\d\d[T ]\d\d:\d\d(:\d\d)?"),
+    # dnsmasq and nginx start together, and the first to fail ends the other.
+    Mask(BOOT_SERVER, r"^calls|^standard", rb"(?m)^(dnsmasq|nginx) -.*\n|(dnsmasq|nginx)(?= exited)"),
+    # An armed node gets a nonce and an expiry time, on which digests and a signature depend.
+    Mask(ARMING, r"/generations/", rb"\b[0-9a-f]{32,}\b|\b\d{10}\b|\S{86}=="),
+    # New keys, certificates, passwords and encrypted values, with their fingerprints and dates.
+    Mask(NEW_SECRETS, r"\.age$", rb"(?s)age-encryption\.org.*"),
+    Mask(NEW_SECRETS, r"secrets/|secret-store\.id$|/\.lab/ssh/",
+         rb"(?<=-----\n)[A-Za-z0-9+/=\n]+(?=-----END)|[A-Za-z0-9+/=]{32,}|\b[0-9a-f]{16}\b"),
+    Mask(NEW_SECRETS, r"^standard", rb"\b[0-9a-f]{16,}\b|SHA256:\S{43}|\bage1\w{58}|\d{4}-\d\d-\d\d(T[\d:]+Z)?"),
 ]
 
 

@@ -168,7 +168,7 @@ def fail_early(line: CommandLine) -> CommandLine:
 
 def make_pairs(usual: CommandLine, options: list[Option]) -> Iterator[CommandLine]:
     """Returns lines with two mistakes, or with two options that may contradict each other."""
-    valid = [{option.name: option.values[0]} for option in options]
+    valid = [{option.name: option.values[0]} for option in options if option.name not in usual.options]
     invalid: list[dict[str, str | None]] = [{option.name: INVALID_VALUE} for option in options if option.values != [None]]
     failing = fail_early(usual)
     for line in (usual, *make_operand_mistakes(usual)):
