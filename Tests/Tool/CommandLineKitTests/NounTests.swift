@@ -11,7 +11,7 @@ import Testing
         "trial", summary: "try in the test kitchen",
         subcommands: [
           CommandSpec(
-            "heat", summary: "heat the oven", options: [OptionSpec("from", .one("DIR"), help: "the wood")],
+            "heat", summary: "heat the oven", options: [.from],
             examples: [.init("baker trial heat", "heat it")]),
           CommandSpec(
             "exec", summary: "run a program", operands: [OperandSpec("WORD", .any, help: "its words")],
@@ -24,7 +24,7 @@ import Testing
           CommandSpec(
             "sell", summary: "sell them all",
             options: [
-              OptionSpec("cheap", help: "at half"), OptionSpec("stale", help: "old", isHidden: true),
+              OptionSpec("cheap", help: "at half"), .stale,
             ],
             examples: [.init("baker shelf sell", "sell all")])
         ], examples: [.init("baker shelf sell", "sell all")]),
@@ -43,7 +43,7 @@ import Testing
   private func outcome(_ line: String) -> String {
     switch Self.tool.parse(line.split(separator: " ").map(String.init)) {
     case .run(let arguments):
-      let flags = ["from", "all", "quiet", "stale"].filter(arguments.flag)
+      let flags = [OptionSpec.from, .all, .quiet, .stale].filter(arguments.contains).map(\.long)
       return "run \(arguments.under ?? "-") [\(arguments.verb)] "
         + (arguments.operands + flags).joined(separator: ",")
     case .help(let text): return "help " + text
@@ -145,4 +145,9 @@ import Testing
     #expect(script.contains("-n '\(seen) shelf; and \(seen) sell' -l cheap"))
     #expect(script.contains("-n '\(seen) sell; and not \(seen) shelf' -a 'rye'"))
   }
+}
+
+extension OptionSpec {
+  fileprivate static let from: OptionSpec = .init("from", .one("DIR"), help: "the wood")
+  fileprivate static let stale: OptionSpec = .init("stale", help: "old", isHidden: true)
 }
