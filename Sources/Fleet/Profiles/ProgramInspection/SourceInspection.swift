@@ -131,7 +131,8 @@ struct SourceInspection {
         at: found.isDirectory ? program.executable.span : source.span,
         help: start.isEmpty ? "name the file that has the program" : flaw.help)
     }
-    program.payload = main.payload(startingWith: start, origin: source.origin, digest: source.origin)
+    program.payload = main.makePayload(
+      startingWith: start, origin: source.origin, digestOrigin: source.origin)
     program.isFromSource = true
     program.directory = found.isDirectory ? found.shipped : nil
     warn(of: found, source, excluded: excluded)

@@ -68,7 +68,7 @@ enum PayloadDirectory {
         "if its files are right, set sha256 to \(digest)")
     }
     let found = Found(
-      payload: program.payload(startingWith: start, origin: path.origin, digest: expected.origin),
+      payload: program.makePayload(startingWith: start, origin: path.origin, digestOrigin: expected.origin),
       directory: scanned.shipped)
     return Checked(found, report)
   }

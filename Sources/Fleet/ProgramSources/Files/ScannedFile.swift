@@ -67,8 +67,13 @@ public struct ScannedFile: Sendable {
     return files
   }
 
-  /// The file as the executable of a program.
-  public func payload(startingWith start: [UInt8], origin: Origin, digest digestOrigin: Origin)
+  /// Returns the file as the executable of a program.
+  ///
+  /// - Parameters:
+  ///   - start: The file's first bytes, whose ELF header or `#!` line says what it needs to run.
+  ///   - origin: Where a profile names the file.
+  ///   - digestOrigin: Where a profile states its digest, or else the same place.
+  public func makePayload(startingWith start: [UInt8], origin: Origin, digestOrigin: Origin)
     -> Program.Payload
   {
     var payload = Program.Payload(

@@ -180,7 +180,7 @@ public final class BuiltOutputs: Sendable {
     }
     var program: Program = program
     (program.payload, program.directory) = (
-      main.payload(startingWith: start, origin: step.output.origin, digest: step.output.origin),
+      main.makePayload(startingWith: start, origin: step.output.origin, digestOrigin: step.output.origin),
       found.directory
     )
     if let architecture = program.payload?.architecture, architecture != target.architecture.value {
