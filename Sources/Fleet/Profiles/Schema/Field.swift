@@ -30,7 +30,7 @@ struct Field: KeyDeclaration {
   let needsExplicitReplacement: Bool
   /// What the key sets, in a sentence or two.
   let summary: String
-  let documentedDefault: Default?
+  var documentedDefault: Default?
   /// A value as YAML. A test reads each example with the decoder.
   let example: String
   /// Where the key has an effect, or `nil` for wherever the key above it has one. A test sets each key on each target.

@@ -2,7 +2,7 @@ internal import FleetModel
 
 /// A profile key that takes a single value, and has a fixed default.
 struct DefaultedKey<Value: Sendable>: ScalarKeyDeclaration {
-  let field: Field
+  private(set) var field: Field
   let grammar: ParsedGrammar<Value>
   /// The value that applies where no profile sets the key.
   let defaultValue: Sourced<Value>
@@ -22,5 +22,15 @@ struct DefaultedKey<Value: Sendable>: ScalarKeyDeclaration {
     field = Field(
       name, type: grammar.schemaType(acceptingReference: acceptsReference), summary: summary,
       default: .value(defaultText), effect: effect, example: example)
+  }
+
+  /// Returns the same key with a default that only the manual mentions.
+  ///
+  /// The default still applies, but the JSON Schema omits it, and a profile that writes it out counts as asking for it.
+  func withDefaultInWords() -> DefaultedKey {
+    guard case .value(let text)? = field.documentedDefault else { return self }
+    var key = self
+    key.field.documentedDefault = .described("`\(text)`")
+    return key
   }
 }

@@ -10,7 +10,7 @@ struct ListKey<Value: Sendable>: KeyDeclaration {
     case described(String)
   }
 
-  let field: Field
+  private(set) var field: Field
   /// What each value must look like, and how it is parsed.
   let grammar: ParsedGrammar<Value>
   /// The values that apply where no profile sets any.
@@ -38,5 +38,12 @@ struct ListKey<Value: Sendable>: KeyDeclaration {
       isRequired: isRequired, unless: alternatives, beside: companions,
       acceptsListOperators: acceptsListOperators, needsExplicitReplacement: needsExplicitReplacement,
       summary: summary, default: printedDefault, effect: effect, example: example)
+  }
+
+  /// Returns the same key for a place in which it has another effect.
+  func with(_ effect: Effect) -> ListKey {
+    var key = self
+    key.field = field.with(effect)
+    return key
   }
 }
