@@ -31,7 +31,8 @@ import Testing
 
   @Test func scriptsAreExecutable() throws {
     let read = try Checkout.tracked(
-      "scripts/benchmarks/lib", "scripts/lib/compiler", "scripts/lib/test_runner", "scripts/packages")
+      "scripts/benchmarks/lib", "scripts/lib/compiler", "scripts/lib/program_comparison",
+      "scripts/lib/test_runner", "scripts/packages")
     let scripts = try Checkout.tracked(
       "scripts", ".ci", "Tests/Hosts", "Tests/Interop", "Tests/Soak", "Tests/VM")
     for file in scripts where !read.contains(file) {
