@@ -51,9 +51,12 @@ extension LintRequest {
   private static var hookSelectsFiles: Bool {
     let documents = YAMLNode.documents(inForeignFile: ".pre-commit-config.yaml", containing: "imagegen-lint")
     let repositories = documents.flatMap { $0.members["repos"]?.elements ?? [] }
-    return repositories.flatMap { $0.members["hooks"]?.elements ?? [] }.map(\.members).contains { hook in
-      hook["id"]?.scalarText?.hasPrefix("imagegen-lint") == true && hook["files"] != nil
-        && hook["pass_filenames"]?.scalarText.flatMap(ValueReading.boolean) != false
+    let hooks = repositories.flatMap { $0.members["hooks"]?.elements ?? [] }
+    return hooks.map(\.members).contains { hook in
+      guard let id = hook["id"]?.scalarText, id.hasPrefix("imagegen-lint"), hook["files"] != nil else {
+        return false
+      }
+      return hook["pass_filenames"]?.scalarText.flatMap(ValueReading.boolean) != false
     }
   }
 }
