@@ -39,6 +39,8 @@ MASKS = [
          rb"(?<=-----\n)[A-Za-z0-9+/=\n]+(?=-----END)|[A-Za-z0-9+/=]{32,}|\b[0-9a-f]{16}\b"),
     Mask(NEW_SECRETS, r"^standard", rb"\b[0-9a-f]{16,}\b|SHA256:\S{43}|\bage1\w{58}|\d{4}-\d\d-\d\d(T[\d:]+Z)?"),
 ]
+# A PXE directory gets its cache of boot images only if their inputs are at least two seconds old.
+TIMED_FILE = "/state/images.json"
 
 
 def mask(line: str, place: str, content: bytes) -> bytes:
@@ -54,7 +56,8 @@ def describe_differences(line: str, old: Result, new: Result) -> Iterator[str]:
         yield f"status: {old.status} became {new.status}"
     pairs = {"standard output": (old.output, new.output), "standard error": (old.errors, new.errors)}
     for path in sorted(old.files.keys() | new.files.keys()):
-        pairs[path] = (describe_file(old, path), describe_file(new, path))
+        if not path.endswith(TIMED_FILE):
+            pairs[path] = (describe_file(old, path), describe_file(new, path))
     for place, (before, after) in pairs.items():
         if before != after and (before := mask(line, place, before)) != (after := mask(line, place, after)):
             yield f"{place}:\n{format_difference(before, after)}"
