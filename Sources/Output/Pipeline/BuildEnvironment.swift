@@ -28,21 +28,21 @@ public struct BuildEnvironment: Sendable {
   /// Returns the boot image for a node's `netboot` directory, if the build has one.
   public var bootImage: @Sendable (Node) -> StaticImage? = { _ in nil }
   /// Units that are linted already.
-  let lint = LintMemo()
+  let lint: LintMemo = .init()
   /// Modules of units that are printed already.
-  let services = SharedServices()
+  let services: SharedServices = .init()
   /// Trees that are listed already.
-  let trees: BundleTrees.Shared = BundleTrees.Shared()
+  let trees: BundleTrees.Shared = .init()
   /// Scores that are known already.
-  let exposures = ExposureMemo()
+  let exposures: ExposureMemo = .init()
   /// The same for all units of a node.
-  let unitRows = Memo<UnitShape, [NodePage.Unit]>()
+  let unitRows: Memo<UnitShape, [NodePage.Unit]> = .init()
   /// Boots that are simulated already.
-  let timelines = Memo<BootForecast.Key, Timeline?>()
+  let timelines: Memo<BootForecast.Key, Timeline?> = .init()
   /// Graphs that are worked out already, with the units that they were made of.
-  let views = Memo<UnitShape, (shape: UnitShape, view: GraphView)>()
+  let views: Memo<UnitShape, (shape: UnitShape, view: GraphView)> = .init()
   /// Unit pictures that are drawn already.
-  let unitPictures = Memo<UnitPictureKey, UnitPicturePieces>()
+  let unitPictures: Memo<UnitPictureKey, UnitPicturePieces> = .init()
 
   /// Makes an environment.
   public init(
@@ -63,7 +63,7 @@ public struct BuildEnvironment: Sendable {
 
 extension BuildEnvironment {
   /// For checks: nothing is minted, nothing is read, and that nobody can sign is no news.
-  static let none = BuildEnvironment(
+  static let none: BuildEnvironment = .init(
     toolVersion: "",
     signing: BundleSigning(signers: [
       BundleSigning.Signer(name: "", publicKey: Array(repeating: 0, count: 32)) { _ in

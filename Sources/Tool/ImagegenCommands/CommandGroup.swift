@@ -5,7 +5,6 @@ internal import Diagnostics
 protocol CommandGroup: Command {}
 
 extension CommandGroup {
-
   init(_ arguments: ParsedArguments, in session: Session) throws {
     throw CommandFailure.usage("\(arguments.verb) needs a command")
   }

@@ -41,7 +41,7 @@ struct ServiceModules {
         summary.keptNodes.insert(node)
       }
     }
-    let lists: [Artifact] = shares.filter { selected.contains($0.key) || $0.value.isRenamed }.map(
+    let lists = shares.filter { selected.contains($0.key) || $0.value.isRenamed }.map(
       \.value.list)
     var collisions: [ArtifactPath] = []
     summary.files = try stage.writer.write(ArtifactTree(modules + lists, collisions: &collisions)).files

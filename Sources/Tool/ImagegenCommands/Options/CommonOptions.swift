@@ -31,14 +31,14 @@ extension OptionSpec {
 struct CommonOptions: OptionSet {
   let rawValue: Int
 
-  static let profiles: Self = Self(rawValue: 1)
-  static let out: Self = Self(rawValue: 2)
-  static let secrets: Self = Self(rawValue: 4)
-  static let identity: Self = Self(rawValue: 8)
-  static let format: Self = Self(rawValue: 16)
-  static let jobs: Self = Self(rawValue: 32)
-  static let quiet: Self = Self(rawValue: 64)
-  static let color: Self = Self(rawValue: 128)
+  static let profiles: Self = .init(rawValue: 1)
+  static let out: Self = .init(rawValue: 2)
+  static let secrets: Self = .init(rawValue: 4)
+  static let identity: Self = .init(rawValue: 8)
+  static let format: Self = .init(rawValue: 16)
+  static let jobs: Self = .init(rawValue: 32)
+  static let quiet: Self = .init(rawValue: 64)
+  static let color: Self = .init(rawValue: 128)
 
   static let findings: Self = [.format, .color]
   static let talk: Self = [.findings, .quiet]

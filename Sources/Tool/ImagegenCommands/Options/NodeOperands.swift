@@ -81,7 +81,7 @@ struct NodeOperands {
   private static func suggestFleetName(for form: String, in session: Session) -> String {
     let all = try? FleetSelection(profiles: session.profiles, operands: [], reading: .salvaging)
     let names: [String] = all?.parts.map(\.context.fleet.name.value.description) ?? []
-    let operands: String = names.count == 1 ? form.replacing("FLEET", with: names[0]) : form
+    let operands = names.count == 1 ? form.replacing("FLEET", with: names[0]) : form
     return "run `\(OfferedCommand(typed: session.verb, [operands]))` with the same options"
   }
 

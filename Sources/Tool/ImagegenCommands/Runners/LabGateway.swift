@@ -92,7 +92,7 @@ enum LabGateway {
     -> CommandFailure
   {
     try lab.requireUp()
-    let command: [String] = lab.visit([try OwnProgram.path()] + words)
+    let command = lab.visit([try OwnProgram.path()] + words)
     return .environment(
       HostProgram.replace(by: ["bash"] + command, adding: variables + SudoPassword.shared.handedOn))
   }

@@ -8,7 +8,7 @@ extension OfferedCommand {
   /// Lets every offered command work where this one does.
   static func settle(beside arguments: ParsedArguments) {
     // Build steps run, and can fail, before a command enters the lab.
-    let isInLab: Bool = Session.lab != nil || arguments.under != nil
+    let isInLab = Session.lab != nil || arguments.under != nil
     var places: [(option: OptionSpec, value: String)] = []
     for option in [OptionSpec.profiles, .out, .secrets] {
       if let directory = arguments.givenValue(of: option) { places.append((option, directory)) }

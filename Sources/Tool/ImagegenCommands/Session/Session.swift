@@ -41,11 +41,11 @@ struct Session {
       throw .usage("no command `\(arguments.verb)`")
     }
     self.command = command
-    let words: [String] = arguments.values(of: .format).filter {
+    let words = arguments.values(of: .format).filter {
       ImageCommand.formats.contains($0) || $0 == arguments.printedFormat
     }
     if let word = words.first(where: { !(["text", "json"] + command.formats).contains($0) }) {
-      let verbs: [String] = AllCommands.commands.filter { $0.formats.contains(word) }.map { $0.spec.name }
+      let verbs = AllCommands.commands.filter { $0.formats.contains(word) }.map { $0.spec.name }
       throw .usage(
         "--format \(word) is only available for \(verbs.joined(separator: " and "))",
         help: "use text or json: every command supports them")

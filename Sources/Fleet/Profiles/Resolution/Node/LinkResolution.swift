@@ -10,7 +10,7 @@ struct LinkResolution {
   /// Returns the links of a node in the order of its profile, with their addresses and MTUs.
   func resolveLinks(of node: ComposedNode) -> [Link] {
     let isShortForm = !node.tree.contains(NodeKeys.links)
-    let links: [Link] = node.linkNodes.compactMap { name, tree in
+    let links = node.linkNodes.compactMap { name, tree in
       var link = resolveLink(named: name, from: tree)
       guard isShortForm, networks[name.value]?.isManaged == false else { return link }
       // The one link of a node without `links` is named after its first managed network.

@@ -48,7 +48,7 @@ extension Evaluation {
       return nil
     }
     guard let (declaration, path, parts) = secretText(node) else { return nil }
-    let pieces: [String] = parts.map { part in
+    let pieces = parts.map { part in
       switch part {
       case .text(let text): return text
       case .secret(let encoding):

@@ -33,10 +33,10 @@ struct Evaluation {
   var needsDraft: Bool = false
   @Indirect var draft: Node? = nil
   /// Whether the node runs NixOS.
-  var isNixOS = false
+  var isNixOS: Bool = false
   /// The secrets in the file that is being evaluated; `nil` anywhere else.
   var fileSecrets: [ConfigurationFile.Secret]?
-  private(set) var report = Report()
+  private(set) var report: Report = .init()
 
   /// Where a service finds what was delivered for it.
   struct CredentialPaths {

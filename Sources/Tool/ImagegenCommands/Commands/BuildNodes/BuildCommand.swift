@@ -139,7 +139,7 @@ struct BuildCommand: Command {
     -> String
   {
     let fleet = "\(session.out)/\(part.context.fleet.name.value)"
-    let node: String = "\(fleet)/\(part.nodes.count == 1 ? "\(part.nodes[0])" : "NODE")"
+    let node = "\(fleet)/\(part.nodes.count == 1 ? "\(part.nodes[0])" : "NODE")"
     let found: [[String]] = OutputLocation.locations(of: outputs).map {
       [$0.title, $0.path(fleetDirectory: fleet, nodeDirectory: node)]
     }
@@ -151,7 +151,7 @@ struct BuildCommand: Command {
     -> String?
   {
     let fleet = part.context.fleet.name.value
-    let nodes: [String] = part.isByName ? part.nodes.map { "\(fleet)/\($0)" } : ["\(fleet)"]
+    let nodes = part.isByName ? part.nodes.map { "\(fleet)/\($0)" } : ["\(fleet)"]
     let command = { (verb: String, options: [String]) in
       "`\(session.suggestions(part, verb: verb, words: nodes + options).retry)`"
     }

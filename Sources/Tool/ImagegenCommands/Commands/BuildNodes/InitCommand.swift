@@ -346,7 +346,7 @@ struct InitCommand: Command {
     let named: [String] = ["--profiles", shellWord(folder)]
     let place = makeProfilesOption(for: folder).map(shellWord)
     // The name of a node wins over that of its fleet.
-    let fleet: [String] = starter.nodes.contains { $0.name == name } ? ["--all"] + named : [name] + place
+    let fleet = starter.nodes.contains { $0.name == name } ? ["--all"] + named : [name] + place
     session.tell(
       "next, say in \(folder)/nodes how ssh reaches each machine, and in fleet.yaml which ones form a cluster"
     )

@@ -39,7 +39,7 @@ struct ImportRunner {
   func finish(_ work: inout FleetImport, pxeDirectory: String?, in session: Session) throws -> ExitStatus {
     try work.finish(secrets: session.secrets, isTrial: isDryRun)
     let findings = work.findings
-    let changes: [NodeChange] = findings.report.hasErrors ? [] : work.changes
+    let changes = findings.report.hasErrors ? [] : work.changes
     let created = changes.count { $0.isNew }
     let counts: [(String, Int)] = [
       ("created", created), ("changed", changes.count - created), ("unchanged", work.unchanged),
@@ -56,14 +56,14 @@ struct ImportRunner {
       session.tell("nothing was written")
       return .findings
     }
-    let verbs: [String] = isDryRun ? ["would create", "would add to"] : ["created", "added to"]
+    let verbs = isDryRun ? ["would create", "would add to"] : ["created", "added to"]
     let lines = changes.map {
       "\(verbs[$0.isNew ? 0 : 1]) \($0.path)\($0.keys.isEmpty ? "" : ": ")\($0.summary)\n"
     }
     if session.format == .text { try Console.print(lines.joined()) }
     let passwords: String =
       work.newPasswords == 0 ? "" : "; new passwords in the secret store: \(work.newPasswords)"
-    let total: String = "nodes: " + counts.map { "\($1) \($0)" }.joined(separator: ", ") + passwords
+    let total = "nodes: " + counts.map { "\($1) \($0)" }.joined(separator: ", ") + passwords
     session.tell(isDryRun ? "nothing was written; without --dry-run, " + total : total)
     if !isDryRun {
       suggestNextSteps(after: work, pxeDirectory: pxeDirectory, in: session).forEach(session.tell)
@@ -73,12 +73,12 @@ struct ImportRunner {
 
   /// Returns the members that describe an import in the JSON document.
   private func makeJSONMembers(for work: FleetImport, changes: [NodeChange]) -> [JSONValue.Member] {
-    let files: [JSONValue] = changes.map {
+    let files = changes.map {
       .object([
         "node": .string($0.node), "file": .string($0.path), "new": .bool($0.isNew), "keys": .strings($0.keys),
       ])
     }
-    let ignored: [JSONValue] = work.ignored.map {
+    let ignored = work.ignored.map {
       .object(["file": .string($0.file), "columns": .strings($0.columns)])
     }
     return [
@@ -94,7 +94,7 @@ struct ImportRunner {
     let quotedDirectory = shellWord(directory)
     let real = HostFile.real(directory)
     let isFound: Bool = [real, WorkingFolder.parent(of: real)].contains(HostFile.real(session.profiles))
-    let fleet: [String] = isFound ? [work.fleet] : [work.fleet, "--profiles", quotedDirectory]
+    let fleet = isFound ? [work.fleet] : [work.fleet, "--profiles", quotedDirectory]
     guard !work.awaited.isEmpty else {
       return work.changes.isEmpty
         ? [] : ["next, read the files, and run `\(OfferedCommand(.secrets, fleet))`"]

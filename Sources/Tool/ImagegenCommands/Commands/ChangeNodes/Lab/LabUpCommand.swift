@@ -91,7 +91,7 @@ struct LabUpCommand: Command {
     try session.show(report, sources: selection.registry, members: LabCommand.makeJSONMembers(for: lab))
     guard !report.hasErrors else { return .findings }
     let fleets = try FleetFinder.folders(in: session.profiles)
-    let deploy: OfferedCommand = OfferedCommand(.labDeploy, fleets.count > 1 ? ["\(fleet.name.value)"] : [])
+    let deploy = OfferedCommand(.labDeploy, fleets.count > 1 ? ["\(fleet.name.value)"] : [])
     session.tell("the lab is up, without disks or kernels of its own; run `\(deploy)`")
     return .done
   }

@@ -31,7 +31,7 @@ struct BootListCommand: Command {
   private func printListing(of view: RootView, in session: Session) throws {
     let machines = view.machines
     if session.format == .json {
-      let generations: [JSONValue] = view.generations.map {
+      let generations = view.generations.map {
         .object(["name": .string($0.name), "serving": .bool($0.isServing)])
       }
       return try session.show(
@@ -46,7 +46,7 @@ struct BootListCommand: Command {
     }
     var text = ""
     for generation in view.generations {
-      let names: String = generation.machines.isEmpty ? "-" : generation.machines.joined(separator: ", ")
+      let names = generation.machines.isEmpty ? "-" : generation.machines.joined(separator: ", ")
       text += "\(generation.isServing ? "*" : " ") \(generation.name)  \(names)\n"
     }
     text += "\n" + TextTable.text([ListedMachine.columns] + machines.map(\.row))

@@ -66,7 +66,7 @@ struct OperatorsAddCommand: Command {
   private func suggestOperandOrder() -> String? {
     let (file, name) = (operatorName, keyPath)
     guard Name(name) != nil, file == "-" || (try? HostFile.status(file)) != nil else { return nil }
-    let words: [String] = ([name, file] + fleetArguments).map(shellWord)
+    let words = ([name, file] + fleetArguments).map(shellWord)
     return "change the order of the operands: `\(imagegen: .operatorsAdd, words.joined(separator: " "))`"
   }
 }

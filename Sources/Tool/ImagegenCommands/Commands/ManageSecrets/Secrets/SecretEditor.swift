@@ -24,7 +24,7 @@ struct SecretEditor {
     self.session = session
     self.fleet = fleet
     self.name = name
-    let known: [Name] = try fleet.attempt(fleet.store.secretNames) + declared.keys.sorted()
+    let known = try fleet.attempt(fleet.store.secretNames) + declared.keys.sorted()
     guard !known.contains(name), (try? fleet.store.lines(of: .removal(of: name))) == nil else { return }
     throw CommandFailure(
       status: .findings, message: "\(fleet.secrets.fleet.name.value) has no secret \(name)",
