@@ -73,12 +73,12 @@ struct ImportRunner {
 
   /// Returns the members that describe an import in the JSON document.
   private func makeJSONMembers(for work: FleetImport, changes: [NodeChange]) -> [JSONValue.Member] {
-    let files = changes.map {
+    let files: [JSONValue] = changes.map {
       .object([
         "node": .string($0.node), "file": .string($0.path), "new": .bool($0.isNew), "keys": .strings($0.keys),
       ])
     }
-    let ignored = work.ignored.map {
+    let ignored: [JSONValue] = work.ignored.map {
       .object(["file": .string($0.file), "columns": .strings($0.columns)])
     }
     return [

@@ -64,7 +64,7 @@ struct LabCommand: CommandGroup {
 
   /// Returns the members that describe the lab's state in the JSON document.
   static func makeJSONMembers(for lab: Lab) -> [JSONValue.Member] {
-    let hosts = lab.hosts.map { host in
+    let hosts: [JSONValue] = lab.hosts.map { host in
       .object([
         "name": .string("\(host)"), "address": .string(lab.address(of: host)),
         "system": .string(lab.system(of: host)),

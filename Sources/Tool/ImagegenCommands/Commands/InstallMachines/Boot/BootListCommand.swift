@@ -31,7 +31,7 @@ struct BootListCommand: Command {
   private func printListing(of view: RootView, in session: Session) throws {
     let machines = view.machines
     if session.format == .json {
-      let generations = view.generations.map {
+      let generations: [JSONValue] = view.generations.map {
         .object(["name": .string($0.name), "serving": .bool($0.isServing)])
       }
       return try session.show(
