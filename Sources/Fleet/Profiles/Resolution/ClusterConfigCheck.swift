@@ -18,14 +18,9 @@ enum ClusterConfigCheck {
           help: "add it to groups, or use a listed one: \(listed)")
       )
     }
-    let known = context.fleet.groups.keys.map(\.description).sorted()
     for group in groups {
       guard let declared = context.fleet.groups[group.value] else {
-        let nearest = Suggestion.nearest(to: group.value.description, in: known)
-        report.add(
-          Diagnostic(
-            MeaningRules.unknownGroup, "no group named \(group.value)", at: group.span,
-            help: nearest.map { "did you mean \($0)?" } ?? "declare it under groups in fleet.yaml"))
+        report.add(.undeclaredGroup(group.value.description, at: group.span, among: context.fleet.groups))
         continue
       }
       report.merge(check(declared, named: group, raft: config[ClusterConfigKeys.raftPort], in: context))

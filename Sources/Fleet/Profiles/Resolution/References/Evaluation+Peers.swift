@@ -50,7 +50,7 @@ extension Evaluation {
   /// `{leader: GROUP, port: PORT}`.
   mutating func leader(_ node: YAMLNode, group word: String) -> ConfigurationValue? {
     guard let name = Name(word), let group = context.fleet.groups[name] else {
-      unknownGroup(word, at: node[written: ReferenceKeys.leader]?.span)
+      add(.undeclaredGroup(word, at: node[written: ReferenceKeys.leader]?.span, among: context.fleet.groups))
       return nil
     }
     guard let portNode = node[written: ReferenceKeys.leaderPort], let port = node[ReferenceKeys.leaderPort],
@@ -236,13 +236,5 @@ extension Evaluation {
       else { return nil }
       return (network, address.address.value)
     }.first
-  }
-
-  mutating func unknownGroup(_ word: String, at span: Span?) {
-    let nearest = Suggestion.nearest(to: word, in: context.fleet.groups.keys.map(\.description).sorted())
-    add(
-      Diagnostic(
-        MeaningRules.unknownGroup, "no group named \(word)", at: span,
-        help: nearest.map { "did you mean \($0)?" } ?? "declare it under groups in fleet.yaml"))
   }
 }

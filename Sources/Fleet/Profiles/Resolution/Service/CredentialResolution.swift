@@ -30,7 +30,7 @@ struct CredentialResolution {
       } else if certificate == nil, let secret = secrets[source.value] {
         resolution.addSecret(secret, as: entry)
       } else if certificate == nil {
-        resolution.addUnknownSecret(source, as: entry, known: Array(secrets.keys))
+        resolution.addUnknownSecret(source, as: entry, among: secrets)
       } else if authorities[source.value] == nil {
         let given = secrets.filter { $0.value.kind.value == .givenCertificate }.keys
         resolution.addUnknownAuthority(source, as: entry, known: Array(authorities.keys) + given)
@@ -130,25 +130,21 @@ struct CredentialResolution {
   }
 
   /// Reports a secret that the fleet lacks. The credential gets an empty path, so that references to it add no errors.
-  private mutating func addUnknownSecret(_ name: Sourced<Name>, as entry: Entry, known: [Name]) {
-    resolved.report.add(Self.makeError(MeaningRules.unknownSecret, kind: "secret", name: name, known: known))
+  private mutating func addUnknownSecret(
+    _ name: Sourced<Name>, as entry: Entry, among secrets: [Name: SecretDeclaration]
+  ) {
+    resolved.report.add(.undeclaredSecret(name, among: secrets))
     resolved.paths[entry.name.value] = .init(secret: "")
   }
 
   /// Reports an authority that the fleet lacks. The credential gets empty paths, so that references to it add no errors.
   private mutating func addUnknownAuthority(_ name: Sourced<Name>, as entry: Entry, known: [Name]) {
-    resolved.report.add(
-      Self.makeError(MeaningRules.unknownAuthority, kind: "certificate authority", name: name, known: known))
-    resolved.paths[entry.name.value] = .init(certificate: "", key: "", authority: "")
-  }
-
-  /// Returns the error for a name that fleet.yaml does not declare, with the nearest known one as a suggestion.
-  private static func makeError(_ rule: Rule, kind: String, name: Sourced<Name>, known: [Name]) -> Diagnostic
-  {
     let nearest = Suggestion.nearest(to: name.value.description, in: known.map(\.description).sorted())
-    return Diagnostic(
-      rule, "no \(kind) named \(name.value)", at: name.span,
-      help: nearest.map { "did you mean \($0)?" } ?? "declare it in fleet.yaml")
+    resolved.report.add(
+      Diagnostic(
+        MeaningRules.unknownAuthority, "no certificate authority named \(name.value)", at: name.span,
+        help: nearest.map { "did you mean \($0)?" } ?? "declare it in fleet.yaml"))
+    resolved.paths[entry.name.value] = .init(certificate: "", key: "", authority: "")
   }
 
   /// Where one file of a credential is on the node.

@@ -46,7 +46,8 @@ enum HealthResolution {
   private static func resolveProbe(_ node: YAMLNode, using evaluation: inout Evaluation) -> Health.Probe? {
     let quorum = node[ProbeKeys.quorum]
     if let quorum, evaluation.context.fleet.groups[quorum.value] == nil {
-      evaluation.unknownGroup(quorum.value.description, at: quorum.span)
+      evaluation.add(
+        .undeclaredGroup(quorum.value.description, at: quorum.span, among: evaluation.context.fleet.groups))
     }
     guard var probe = resolveRequest(ofProbe: node, using: &evaluation) else { return nil }
     probe.quorum = quorum?.value

@@ -10,4 +10,13 @@ extension Diagnostic {
       MeaningRules.unknownSecret, "no secret named \(name.value)", at: name.span,
       help: nearest.map { "did you mean \($0)?" } ?? "declare it in fleet.yaml")
   }
+
+  /// Returns the error for the name of a quorum group that is not among the fleet's `groups`.
+  static func undeclaredGroup(_ name: String, at span: Span?, among groups: [Name: QuorumGroup]) -> Diagnostic
+  {
+    let nearest = Suggestion.nearest(to: name, in: groups.keys.map(\.description).sorted())
+    return Diagnostic(
+      MeaningRules.unknownGroup, "no group named \(name)", at: span,
+      help: nearest.map { "did you mean \($0)?" } ?? "declare it under groups in fleet.yaml")
+  }
 }
