@@ -141,6 +141,30 @@ class Waiting(HostCase):
         eventually(lambda: self.on("systemctl is-active app || true") == "active")
 
 
+class Migrations(HostCase):
+    """A release starts the service that a migration requires first, and holds the migration's own service back."""
+
+    def require_store(self):
+        app = APP.replace('text: "@TOKEN@"', 'text: "store @TOKEN@"').replace("cat /www/word >>", "cut -c-5 /etc/app/config >>")
+        (self.project / "profiles/shop/services/app.yaml").write_text(app + "requires: [store]\n")
+
+    def test_the_migration_of_a_first_release_has_its_file_with_a_secret(self):
+        self.image("one")
+        self.require_store()
+        self.type("imagegen lab up")
+        self.deploy()
+        self.assertEqual(self.on("cat /var/lib/app/migrations"), "store")
+
+    def test_the_migration_of_a_release_that_adds_the_service_has_the_new_file(self):
+        self.image("one")
+        self.type("sed -i 's/app, store/app/' profiles/shop/fleet.yaml; imagegen lab up")
+        self.deploy()
+        self.require_store()
+        self.type("sed -i 's/\\[app]/[app, store]/' profiles/shop/fleet.yaml")
+        self.deploy()
+        self.assertEqual(self.on("cat /var/lib/app/migrations").split(), ["one", "store"])
+
+
 class Life(HostCase):
     drills = "closed-ports crash"
 
