@@ -146,7 +146,7 @@ extension NodeRule {
           """,
         why: "The installation would stop halfway, or the service would fill the disk later.",
         example:
-          "the release needs 300000000 bytes, but only 100000000 are free in /var/lib/imagegen/releases",
+          "the release needs 300 MiB, but only 100 are free in /var/lib/imagegen/releases",
         instead: "free some space, use a larger disk, or lower the size under `state`")
     case .inodes:
       NodeManual(

@@ -35,7 +35,8 @@ final class CapacityChecks: NodeCheck {
     let bytes = usage.blocks * space.block + BundleFormat.manifestLimit
     if bytes > space.bytes {
       addFinding(
-        .bytes, "\(description) needs \(bytes) bytes, but only \(space.bytes) are free in /\(path)",
+        .bytes,
+        "\(description) needs \(Self.mebibytes(roundingUp: UInt64(bytes))) MiB, but only \(space.bytes >> 20) are free in /\(path)",
         subject: path, help: InstallerError.diskFullHelp)
     }
     if usage.inodes > space.inodes {
@@ -74,9 +75,15 @@ final class CapacityChecks: NodeCheck {
       let total = try tree.measureSpace(at: required.path).total
       guard UInt64(total) < required.bytes else { continue }
       addFinding(
-        .bytes, "/\(required.path) needs \(required.bytes) bytes, but its file system has only \(total)",
-        subject: required.path, help: "use a larger disk")
+        .bytes,
+        "/\(required.path) needs \(Self.mebibytes(roundingUp: required.bytes)) MiB, but its file system has only \(total >> 20)",
+        subject: required.path, help: "use a larger disk, or lower the size in the service's `state`")
     }
+  }
+
+  /// Returns the number of whole mebibytes that hold so many bytes.
+  private static func mebibytes(roundingUp bytes: UInt64) -> UInt64 {
+    bytes >> 20 + (bytes.isMultiple(of: 1 << 20) ? 0 : 1)
   }
 
   /// Checks that a file system of the planned type and size is mounted at its path.

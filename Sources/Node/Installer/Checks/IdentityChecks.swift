@@ -48,8 +48,9 @@ final class IdentityChecks: NodeCheck {
     let expectedHostName = manifest.nixOSRequirements?.hostName ?? target.node
     let expectedName = knownName == nil ? expectedHostName : "\(target.fleet)/\(target.node)"
     guard actualName != expectedName else { return }
+    let actual = actualName.isEmpty ? "this system has no host name" : "this is node '\(actualName)'"
     addFinding(
-      .node, "the bundle is for node '\(target.node)', but this is node '\(actualName)'",
+      .node, "the bundle is for node '\(target.node)', but \(actual)",
       help: "install the bundle built for this node, or write FLEET/NODE to /etc/imagegen/node")
   }
 
@@ -67,10 +68,10 @@ final class IdentityChecks: NodeCheck {
     let id = fields["ID"] ?? ""
     let version = fields["VERSION_ID"] ?? ""
     guard id != target.system || version.isEarlierVersion(than: target.systemVersion) else { return }
-    let name = id.isEmpty ? "an unknown system" : id
+    let name = id.isEmpty ? "an unknown system" : "\(id) \(version)"
     addFinding(
       .system,
-      "the bundle needs \(target.system) \(target.systemVersion) or later, but this is \(name) \(version)")
+      "the bundle needs \(target.system) \(target.systemVersion) or later, but this is \(name)")
   }
 
   /// Returns the fields of os-release(5), without quotes.
