@@ -172,9 +172,15 @@ remove_cgroup() { find "$1" -depth -type d -delete 2>/dev/null || [[ ! -d $1 ]];
 # end_all CGROUP: ends what is in it, and in the user namespace that is open as descriptor 4. What `lab exec` has started is in
 # that namespace, but in the cgroup of its terminal.
 end_all() {
-  local process
-  for process in /proc/[0-9]*; do
-    [[ ! $process/ns/user -ef /proc/self/fd/4 ]] || kill -KILL "${process#/proc/}" 2>/dev/null || true
+  local process end=$((SECONDS + 30)) has_killed=yes
+  # A killed process needs a moment to end, and may have started another one. A zombie has ended.
+  while [[ $has_killed ]] && ((SECONDS < end)); do
+    has_killed=
+    for process in /proc/[0-9]*; do
+      [[ $process/ns/user -ef /proc/self/fd/4 ]] || continue
+      grep -qs '^State:.[^Z]' "$process/status" && kill -KILL "${process#/proc/}" 2>/dev/null && has_killed=yes
+    done
+    [[ ! $has_killed ]] || sleep 0.02
   done
   empty_cgroup "$1"
   remove_cgroup "$1" || { with_ids -- "$self" remove_cgroup "$1" && wait $!; }
