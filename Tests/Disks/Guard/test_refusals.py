@@ -132,7 +132,7 @@ class BootImage(Refusals, MachineCase):
     def test_a_claimed_order_begins_again_after_its_expiry_and_an_interrupted_mkfs(self):
         profile, expired = {"further": WHOLE, "version": "0.4.0", "second": "serial: B"}, "imagegen.valid=1-2"
         self.blank("vdb", "B")
-        self.assertIn("the order has expired", self.ask(words=expired, **profile))
+        self.assertIn("the permission to wipe has expired", self.ask(words=expired, **profile))
         self.assertEqual(self.ask(option="", **profile), "format format")
         self.write("vdb", 5000, b"data")
         for _ in range(2):

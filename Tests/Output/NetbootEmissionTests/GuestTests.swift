@@ -104,7 +104,7 @@ import Testing
     for state in ["claimed", "installed"] {
       let marking = "imagegen-mark vda \(Self.nonce) $(imagegen-fact fleet)/node01 \(state)"
       #expect(
-        try place.run(marking + " && imagegen-claim --repeatable").errors.contains("for this nonce before"))
+        try place.run(marking + " && imagegen-claim --repeatable").errors.contains("with this permission before"))
     }
   }
 

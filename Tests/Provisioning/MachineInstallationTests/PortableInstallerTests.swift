@@ -44,7 +44,7 @@ import Testing
     #expect(try machine.run("imagegen-installed").status == 0)
     #expect(try variables(machine) == ["imagegen_begun=", "imagegen_first=yes", "imagegen_spent=\(short)"])
     try machine.boot(order("a"))
-    #expect(try machine.run(Self.claim).errors.contains("was given for this nonce before"))
+    #expect(try machine.run(Self.claim).errors.contains("was wiped with this permission before"))
   }
 
   @Test(.requires(.grub))
@@ -52,7 +52,7 @@ import Testing
     let machine = try server(order("b", at: 200))
     try #require(try machine.run(Self.claim + " && imagegen-installed").status == 0)
     try machine.boot(order("a", at: 100))
-    #expect(try machine.run(Self.claim).errors.contains("was installed after this medium was made"))
+    #expect(try machine.run(Self.claim).errors.contains("was installed after this ISO image was made"))
     try machine.boot(order("c", at: 300))
     #expect(try machine.run(Self.claim).status == 0)
     #expect(try variables(machine).last == "imagegen_spent=bbbbbbbbbbbbbbbb")
@@ -69,7 +69,7 @@ import Testing
     try machine.addDisk("vdb", gibibytes: 20)
     #expect(try machine.run(Self.claim + " --check").status == 0)
     try machine.run("imagegen-mark vdb \(order("a").nonce) rent/v1 installed")
-    #expect(try machine.run(Self.claim).errors.contains("vdb was given for this nonce before"))
+    #expect(try machine.run(Self.claim).errors.contains("vdb was wiped with this permission before"))
   }
 
   @Test(arguments: [

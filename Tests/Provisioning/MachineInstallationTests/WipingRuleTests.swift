@@ -185,7 +185,7 @@ import Testing
       try fill(machine, "rm dev/vda; truncate -s 8M dev/vda")
       let before: String = try bytes(machine)
       let spent = try way.ask(machine, on: WipeTerms(named: keep.isEmpty ? [try #require(Name("srv"))] : []))
-      #expect(spent.said.contains("vdb was given for this nonce before"), "\(spent.said)")
+      #expect(spent.said.contains("vdb was wiped with this permission before"), "\(spent.said)")
       #expect(try bytes(machine) == before)
     }
   }
@@ -205,8 +205,8 @@ import Testing
     let (past, future) = (
       WipeTerms(validity: 0...now - 3600), WipeTerms(validity: now + 90_000...now + 180_000)
     )
-    #expect(try way.ask(machine, on: future).said.contains("clock is earlier than the order"))
-    #expect(try way.ask(machine, on: past).said.contains("the order has expired"))
+    #expect(try way.ask(machine, on: future).said.contains("clock is earlier than the permission"))
+    #expect(try way.ask(machine, on: past).said.contains("the permission to wipe has expired"))
     #expect(try machine.run("imagegen-claim --repeatable").status == 8)
     #expect(try bytes(machine) == before)
     #expect(try machine.run("touch run/confirmed; imagegen-claim --repeatable").status == 0)

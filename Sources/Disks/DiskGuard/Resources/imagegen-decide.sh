@@ -242,7 +242,7 @@ verdict() {
   elif [ -n "$resumed" ]; then
     other_owner || echo format
   else
-    echo "$name was given for this nonce before; to install the machine again, give a new order"
+    echo "$name was wiped with this permission before; to install the machine again, arm it again or make a new ISO image"
   fi
 }
 

@@ -8,12 +8,12 @@ fail() { echo "$*" >&2; exit 1; }
 claim() {
   reason=$(imagegen-claim --repeatable "$@" 2>&1) && return
   [ $? = 8 ] || fail "$reason"
-  imagegen-stage expired "${reason#*: }; confirm it at the console, or give a new order"
+  imagegen-stage expired "${reason#*: }; confirm it at the console, or arm the machine again or make a new ISO image"
   imagegen-ask consent /run/imagegen/confirmed || exit 0
   imagegen-claim --repeatable "$@"
 }
 claim --check
-[ -e /run/imagegen/decided ] || fail "this boot image is older than its order; publish the node again"
+[ -e /run/imagegen/decided ] || fail "this boot image is too old for the installation; publish the node again"
 if [ -d /sys/firmware/efi ]; then booted=uefi; else booted=bios; fi
 [ "$firmware" = both ] || [ "$firmware" = $booted ] || fail "this machine booted with $booted, and the layout is for $firmware"
 imagegen-fact mac | grep -q -x -F -f /run/imagegen/mac || fail "the profile lacks the MAC address $(cat /run/imagegen/mac)"

@@ -7,7 +7,7 @@
 # installed.
 # --check writes nothing. --repeatable is for an installer whose system marks the disk as installed before it does any
 # work: until then, the same nonce may begin again.
-# 0 yes; 4 not armed; 5 not the machine of the profile; 6 a disk must stay as it is, or was given for this nonce before;
+# 0 yes; 4 not armed; 5 not the machine of the profile; 6 a disk must stay as it is, or was wiped with this permission before;
 # 7 the disk failed; 8 the order has expired, and nobody has confirmed it
 run=${IMAGEGEN_RUN:-/run/imagegen}
 refuse() { echo "imagegen-claim: $2" >&2; exit "$1"; }
@@ -39,7 +39,7 @@ if [ "$state" = installing ] && grep -q -x "IMAGEGEN-NONCE $nonce" "$run/mark" &
   grep -q -x "IMAGEGEN-STATE installing" "$run/mark"; then
   known=$(echo "$nonce" | cut -c 1-16) resumed=resumed
 elif grep -q -x -e "IMAGEGEN-NONCE $nonce" -e "IMAGEGEN-FORMER $nonce" "$run/mark"; then
-  refuse 6 "$name was given for this nonce before"
+  refuse 6 "$name was wiped with this permission before"
 fi
 reasons=$(imagegen-decide "$nonce" $resumed) || refuse 6 "$reasons"
 # The command line has the first 16 digits of the orders that the server knows of, and a hyphen behind those whose
@@ -53,18 +53,18 @@ if [ -n "$last" ]; then
     *",$last,"* | *",${number:-none},"* | *",$last$unfinished,"* | *",${number:-none}$unfinished,"*) ;;
     *)
       [ -n "$issued" ] ||
-        refuse 6 "$name was installed since by an order that this boot server does not know; read its reports, then arm again"
+        refuse 6 "$name has had an installation that this boot server does not know of; read its reports, then arm again"
       before=$(sed -n 's/^IMAGEGEN-ISSUED //p' "$run/mark")
-      [ "${before:-0}" -lt "$issued" ] || refuse 6 "$name was installed after this medium was made; to wipe it, make a new one"
+      [ "${before:-0}" -lt "$issued" ] || refuse 6 "$name was installed after this ISO image was made; to wipe it, make a new one"
       ;;
   esac
 fi
 # Last, as somebody may confirm it: nobody is asked for a wipe that would be refused.
 if [ -n "$valid" ] && [ -z "$resumed" ] && [ ! -e "$run/confirmed" ]; then
   now=$(date +%s)
-  [ "$now" -le "${valid#*-}" ] || refuse 8 "the order has expired"
+  [ "$now" -le "${valid#*-}" ] || refuse 8 "the permission to wipe has expired"
   # A day allows for a clock that keeps local time.
-  [ "$now" -ge $((${valid%-*} - 86400)) ] || refuse 8 "this machine's clock is earlier than the order, which may have expired"
+  [ "$now" -ge $((${valid%-*} - 86400)) ] || refuse 8 "this machine's clock is earlier than the permission to wipe, which may have expired"
 fi
 case " $* " in *" --check "*) exit 0 ;; esac
 imagegen-mark "$name" "$nonce" "$owner" "$state" "$issued" || refuse 7 "$name does not keep what is written"

@@ -15,7 +15,7 @@ is_free() {
 }
 
 enable() {
-  [ "$(realpath "$(dirname "$0")")" = "$(realpath -m "$here")" ] || fail "these units are for the root $root" "run \`imagegen publish\` for this copy"
+  [ "$(realpath "$(dirname "$0")")" = "$(realpath -m "$here")" ] || fail "these units are for the PXE directory $root" "run \`imagegen publish\` for this copy"
   { [ ! -e "$here/$dhcp" ] || [ -x /usr/sbin/dnsmasq ]; } && [ -x /usr/sbin/nginx ] && command -v ss > /dev/null ||
     fail "dnsmasq, nginx or ss is not installed" "run \`apt-get install dnsmasq-base nginx iproute2\`"
   [ -x "$program" ] || fail "$program does not exist" "run \`imagegen publish\` on this machine"

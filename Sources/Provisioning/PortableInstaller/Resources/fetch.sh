@@ -4,7 +4,7 @@
 file=${IMAGEGEN_INCOMING:-/install/incoming}/$2
 if [ "$(imagegen-fact source)" = medium ]; then
   # Into memory: a read error must show before the wipe.
-  cp "$file" "$2" || { echo "cannot read $2 from the medium; write the image to it again" >&2; exit 1; }
+  cp "$file" "$2" || { echo "cannot read $2 from the ISO image; write the image to the stick or disc again" >&2; exit 1; }
 else
   until [ -e "$file" ]; do sleep 1; done
   ln "$file" "$2" || exit

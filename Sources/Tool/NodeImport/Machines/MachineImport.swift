@@ -11,7 +11,7 @@ extension FleetImport {
     let found: Discoveries = Discoveries(in: view, for: context.fleet.name.value)
     if found.sightings.isEmpty {
       notes.append(
-        "the root has no report of a machine that is not installed; check that `imagegen boot reports` reads its server's log"
+        "the PXE directory has no report of a machine that is not installed; check that `imagegen boot reports` reads its server's log"
       )
     }
     var (choices, nodes): (DiscoveryChoices, [NodeValues]) = (choices, [])
