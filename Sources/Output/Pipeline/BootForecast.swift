@@ -25,7 +25,8 @@ public enum BootForecast {
   static func timeline(of draft: NodeDraft, _ graph: UnitGraph) -> Timeline? {
     let estimates = estimates(for: draft.node)
     let version = draft.node.target.systemdVersion.value
-    let key = Key(shape: draft.shape, systemdVersion: version, milliseconds: estimates.milliseconds)
+    let key = Key(
+      shape: draft.shapeWithDropIns, systemdVersion: version, milliseconds: estimates.milliseconds)
     return draft.environment.timelines.value(for: key) {
       guard let target = graph.node(named: target) else { return nil }
       let outcomes = BootTransaction.outcomes(of: graph, target: target, systemdVersion: version)

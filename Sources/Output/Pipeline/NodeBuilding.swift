@@ -50,13 +50,15 @@ public enum NodeBuilding {
     guard let unitFiles = units.value, !report.hasErrors else { return Checked(nil, report) }
     let shape = UnitShape(unitFiles)
     let dropIns = NodeUnitLint.dropIns(of: node)
-    report.merge(lintUnits(dropIns.isEmpty ? shape : UnitShape(unitFiles + dropIns), node))
+    let shapeWithDropIns = dropIns.isEmpty ? shape : UnitShape(unitFiles + dropIns)
+    report.merge(lintUnits(shapeWithDropIns, node))
 
     // Generate its outputs.
     let digest = InputIdentity.node(resolved.inputDigest, fleet: inputs, toolVersion: environment.toolVersion)
     let draft = generateOutputs(
       from: NodeDraft(
-        node: node, fleet: context.fleet, plan: disks.value, shape: shape, inputs: digest,
+        node: node, fleet: context.fleet, plan: disks.value, shape: shape, shapeWithDropIns: shapeWithDropIns,
+        inputs: digest,
         environment: environment, findings: report))
     guard !draft.findings.hasErrors else { return Checked(nil, draft.findings) }
     return collectProducts(of: draft, source: resolved.source)

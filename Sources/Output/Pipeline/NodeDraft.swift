@@ -12,6 +12,8 @@ struct NodeDraft {
   /// The plan of the node's disks, or `nil` if it has no layout.
   let plan: DiskPlan?
   let shape: UnitShape
+  /// The same units, together with the drop-ins of the node's existing units.
+  let shapeWithDropIns: UnitShape
   /// The digest of everything that the node's files are made from.
   let inputs: SHA256Digest
   let environment: BuildEnvironment

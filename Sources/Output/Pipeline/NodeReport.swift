@@ -18,7 +18,9 @@ enum NodeReport {
     let node = draft.node
     let title = "\(node.fleet)/\(node.name.value)"
     let findings = draft.findings.diagnostics.map { PageFinding($0, place: draft.environment.place) }
-    let known = draft.environment.views.value(for: draft.shape) { (draft.shape, view(of: draft)) }
+    let known = draft.environment.views.value(for: draft.shapeWithDropIns) {
+      (draft.shapeWithDropIns, view(of: draft))
+    }
     let graph = graph(of: draft, like: known, title: title)
     let timeline = BootForecast.timeline(of: draft, known.view.graph)
     var pictures = NodePage.Pictures(
@@ -62,7 +64,7 @@ enum NodeReport {
   private static func graph(
     of draft: NodeDraft, like known: (shape: UnitShape, view: GraphView), title: String
   ) -> UnitPicture? {
-    let lines = known.shape.lines(in: draft.shape)
+    let lines = known.shape.lines(in: draft.shapeWithDropIns)
     // Many dependencies come from one line, and naming a line of the node's own file reads that file.
     var places: [Span: String] = [:]
     let picture = UnitPicture(lines == nil ? view(of: draft) : known.view, title: title, isPartOfHost: true) {
@@ -81,7 +83,8 @@ enum NodeReport {
     options.showsFullOrder = false
     // A ring is an error of the linter's: there is no report then.
     return GraphView(
-      UnitGraph(UnitSet(generated: draft.units), stock: .standard.including(draft.node.foreignUnits)),
+      UnitGraph(
+        UnitSet(generated: draft.shapeWithDropIns.units), stock: .standard.including(draft.node.foreignUnits)),
       options, cycles: [])
   }
 }

@@ -33,7 +33,9 @@ struct UnitFactsSource {
       linksByUnit[link.dependent.description, default: []].append(Int32(truncatingIfNeeded: index))
     }
     guard countsInstall else { return }
-    for unit in set.units where unit.hasFile && !unit.isMasked && !unit.name.isTemplate {
+    // A drop-in can enable a unit whose own file was not read.
+    for unit in set.units
+    where (unit.hasFile || stock.has(unit.name)) && !unit.isMasked && !unit.name.isTemplate {
       for item in DependencyFacts(unit, as: unit.name).installed {
         guard let text = Specifiers.expandNames(item.name, for: unit.name), let name = UnitName(text) else {
           continue

@@ -6,6 +6,11 @@ import shutil
 from project import ProjectCase, shell
 
 DEBIAN = 'target: {distribution: debian, version: "13"}'
+KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIB6tWyKlR4FX9iA6TyKWAi1EFEq8hX1zLPHAAkFCDZZ4"
+# What a NixOS node needs beside its address.
+MACHINE = (f"access: {{authorized-keys: [{KEY}]}}, mac: '52:54:00:00:00:01', "
+           "disk: {layout: single-ext4, device: /dev/disk/by-id/virtio-n1, size: 20GiB, volumes: {root: rest}}")
+INPUTS = 'inputs: {nixpkgs: {url: "github:NixOS/nixpkgs/nixos-26.11"}, disko: {url: "github:nix-community/disko"}}\n'
 
 
 class SmallFleetCase(ProjectCase):

@@ -93,6 +93,7 @@ public struct SimulateRequest: Sendable {
     if let impact = model.impact(of: word) ?? model.impact(of: word + ".service") { return impact }
     throw .usage(
       "--fail: this boot does not start \(word)",
-      help: Suggestion.nearest(to: word, in: boot.jobs.names).map { "did you mean \($0)?" })
+      help: Suggestion.nearest(to: word, in: boot.jobs.names).map { "did you mean \($0)?" }
+        ?? "leave out --fail to see the units that it starts")
   }
 }

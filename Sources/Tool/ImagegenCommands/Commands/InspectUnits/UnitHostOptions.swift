@@ -70,8 +70,10 @@ struct UnitHostOptions {
       try session.show(selection.report, sources: selection.registry)
       return nil
     }
+    host.includeExistingUnits()
     try host.include(packages: packages.get())
     try session.write(host.unread, sources: selection.registry, as: .text)
+    if let note = host.existingUnitsNote { session.note([note]) }
     if case let others = selection.directories(outside: host), !others.isEmpty {
       session.note([
         "left out the units in \(others.abridged(to: 3)), which may be for another host or manager"
