@@ -12,6 +12,8 @@ public struct NixOSAnywhereCommand: Sendable {
   public let nodeName: Name
   /// Whether the installed node waits for `deploy --restore` or `deploy --start-empty`.
   public let leavesHold: Bool
+  /// The flake's installer that the machine must run beforehand, or `nil` if any Linux will do.
+  public let requiredInstaller: String?
   private let fleet: Name
   private let hasExtraFiles: Bool
   private let diskKeys: [(installerPath: String, secret: Name)]
@@ -22,6 +24,7 @@ public struct NixOSAnywhereCommand: Sendable {
     guard node.target.isNixOS, node.hasDiskLayout else { return nil }
     nodeName = node.name.value
     leavesHold = RestoreHold(of: node) != nil
+    requiredInstaller = node.requiredInstaller
     fleet = node.fleet
     hasExtraFiles = node.outputs.contains(.extraFiles) && !node.deliveries.isEmpty
     diskKeys =

@@ -15,6 +15,9 @@ extension Node {
     if case .nixos = netboot.image?.value { false } else { hasDiskLayout }
   }
 
+  /// The name of the node's own installer in the flake, if the installation depends on it instead of kexec.
+  public var requiredInstaller: String? { hasOwnInstaller && !isInstalledWithKexec ? installerName : nil }
+
   /// The VLAN, bond or bridge through which the installation reaches this node, if no single card leads there.
   public var virtualInstallationLink: Link? {
     let address = IPAddress(installationHost)

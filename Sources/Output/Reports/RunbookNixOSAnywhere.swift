@@ -49,10 +49,10 @@ struct RunbookNixOSAnywhere {
         On a machine that replaces another one, pass `--restore` instead.
         """)
     }
-    for node in nodes where node.hasOwnInstaller && !node.isInstalledWithKexec {
+    for node in nodes {
+      guard let installer = node.requiredInstaller else { continue }
       page.paragraph(
-        "Boot \(node.name.value) into its own installer first, which is `\(node.installerName)` in the flake."
-      )
+        "Boot \(node.name.value) into its own installer first, which is `\(installer)` in the flake.")
     }
     for node in nodes {
       guard let link = node.linkLostAfterKexec else { continue }

@@ -30,6 +30,7 @@ class Installers(ServerCase):
                 directory = re.search(r"nixos: ([\w-]+)", warning["help"])[1]
                 write("web", netboot=netboot | {"image": {"nixos": directory}})
                 self.assertEqual(self.findings(), [])
+                self.assertIn("its own installer, which is web-installer", self.build())
                 (error,) = self.publish(status=1)
                 self.assertIn("#nixosConfigurations.web-installer.config.system.build.netbootImage", error["help"])
 
@@ -42,7 +43,7 @@ class Installers(ServerCase):
         self.write_node("web", netboot={"image": {"nixos": "netboot"}})
         self.write_image("netboot", "installer")
         self.assertEqual(self.publish(), [])
-        self.build()
+        self.assertNotIn("its own installer", self.build())
         self.assertEqual(list(self.flake.rglob("*installer*")), [])
 
     def test_a_node_with_the_installers_name_is_reported(self):

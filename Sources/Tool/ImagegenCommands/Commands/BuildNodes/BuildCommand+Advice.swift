@@ -72,6 +72,9 @@ extension BuildCommand {
     if isEncrypted { steps.append("\(imagegen: .build, node)") }
 
     var lines = ["install: this \(NixOSAnywhereCommand.warning):"] + steps.map { "  " + $0 }
+    if let installer = command.requiredInstaller {
+      lines.append("note: first boot the machine into its own installer, which is \(installer) in the flake")
+    }
     if isEncrypted {
       lines.append("note: the last command removes the decrypted secrets from \(session.out)")
     }
