@@ -19,4 +19,13 @@ extension Diagnostic {
       MeaningRules.unknownGroup, "no group named \(name)", at: span,
       help: nearest.map { "did you mean \($0)?" } ?? "declare it under groups in fleet.yaml")
   }
+
+  /// Returns the error for the name of a network that is not among the fleet's `networks`.
+  static func undeclaredNetwork(_ name: Sourced<Name>, among networks: [Name: Network]) -> Diagnostic {
+    let nearest = Suggestion.nearest(
+      to: name.value.description, in: networks.keys.map(\.description).sorted())
+    return Diagnostic(
+      MeaningRules.unknownNetwork, "no network named \(name.value)", at: name.span,
+      help: nearest.map { "did you mean \($0)?" } ?? "declare it under networks in fleet.yaml")
+  }
 }

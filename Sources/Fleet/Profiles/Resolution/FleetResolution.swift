@@ -213,7 +213,7 @@ public struct FleetResolution {
       var known: Set<Name> = []
       for (network, address) in link.nodeAddresses {
         if context.fleet.networks[network.value] == nil {
-          unknownNetwork(network, context)
+          report.add(.undeclaredNetwork(network, among: context.fleet.networks))
           incomplete.insert(file.name)
         }
         switch address.value {
@@ -346,15 +346,6 @@ public struct FleetResolution {
       }
     }
     return overridden
-  }
-
-  private mutating func unknownNetwork(_ network: Sourced<Name>, _ context: FleetContext) {
-    let known = context.fleet.networks.keys.map(\.description).sorted()
-    let help = Suggestion.nearest(to: network.value.description, in: known).map { "did you mean \($0)?" }
-    report.add(
-      Diagnostic(
-        MeaningRules.unknownNetwork, "no network named \(network.value)", at: network.span,
-        help: help ?? "declare it under networks in fleet.yaml"))
   }
 }
 

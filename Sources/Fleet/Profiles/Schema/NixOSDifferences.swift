@@ -7,6 +7,9 @@ extension NixOSDifference {
   /// Those that a service's file shows.
   static let checked: [NixOSDifference] = refusals + tasks + partial
 
+  /// The differences that depend on all services of the node.
+  static let probes: [NixOSDifference] = [probe("health.live"), probe("health.ready")]
+
   static let container: NixOSDifference = NixOSDifference(
     key: "container",
     reason: "images come with a bundle",
@@ -83,7 +86,6 @@ extension NixOSDifference {
   ]
 
   private static let partial: [NixOSDifference] = [
-    probe("health.live"), probe("health.ready"),
     timeout("start.timeout", "TimeoutStartSec"), timeout("start.stop-timeout", "TimeoutStopSec"),
   ]
 
@@ -156,9 +158,7 @@ extension NixOSDifference {
       reason: "a rollout only sees whether the unit is active",
       outcome: .partial(
         .warning, instead: "set `first-boot: {enable: true}`, and keep `files` among the `outputs`"),
-      applies: {
-        $0.service.isGenerated && !($0.node.hasFirstBootPlan && $0.node.outputs.contains(.files))
-      })
+      applies: { $0.service.isGenerated })
   }
 
   /// In a fleet with `flake`, no key promises to change a unit.

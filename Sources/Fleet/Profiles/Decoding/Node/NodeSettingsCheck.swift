@@ -9,7 +9,9 @@ struct NodeSettingsCheck {
   /// The value of `target.distribution`, which only a node without NixOS has.
   private let distribution: YAMLNode?
 
-  private static let nixosOnlyHelp: String = "remove it, or set `distribution: null`"
+  /// The setting that removes an inherited distribution from a node.
+  private static let nixosTarget: String = "`target: {distribution: null, version: null}`"
+  private static let nixosOnlyHelp: String = "remove it, or choose NixOS with \(nixosTarget)"
 
   /// Checks the merged settings in `tree`, whose addresses are in the fleet's `networks`.
   init(_ tree: YAMLNode, networks: [Name: Network]) {
@@ -19,7 +21,7 @@ struct NodeSettingsCheck {
     let nixos = target?[written: TargetKeys.nixos]
     reportConflict(
       of: distribution, with: nixos, message: "a target is either NixOS or another distribution, not both",
-      help: "set `nixos: null` if the node differs from its role")
+      help: "in the node, choose NixOS with \(Self.nixosTarget), or the other with `target: {nixos: null}`")
     if let disk = tree[NodeKeys.disk] { checkDisk(disk) }
     if let links = tree[NodeKeys.links] { checkSingleInterfaceKeys(beside: links, networks: networks) }
     if let target { checkDistribution(in: target) }
@@ -42,7 +44,7 @@ struct NodeSettingsCheck {
     let diskoFile = disk[written: DiskoFileKeys.file] ?? (disk.scalarText == nil ? nil : disk)
     reportConflict(
       of: diskoFile, with: distribution, message: "a disko file only works on nodes that run NixOS",
-      help: "use a `layout`, or set `distribution: null`")
+      help: "use a `layout`, or choose NixOS with \(Self.nixosTarget)")
   }
 
   /// Reports `mac` and `addresses` on a node that has `links`.
@@ -64,7 +66,9 @@ struct NodeSettingsCheck {
       report.add(
         Diagnostic(
           ProfileRules.exclusiveKeys, "version needs a distribution", at: version.span,
-          help: "add `distribution`, such as debian"))
+          help:
+            "add `distribution`, such as debian; in a NixOS node that inherits the version, set `version: null`"
+        ))
     }
     report.merge(Distribution.report(on: target))
   }

@@ -82,6 +82,21 @@ enum ServiceShape {
     return report
   }
 
+  /// Returns the warnings about health checks that a rollout on NixOS cannot run.
+  ///
+  /// - Parameter node: A node with all its services, as the wait of any of them puts the checks on the node.
+  static func reportProbes(in templates: [ServiceTemplate], of node: Node) -> Report {
+    var report = Report()
+    guard node.target.isNixOS, !(node.hasFirstBootPlan && node.outputs.contains(.files)) else {
+      return report
+    }
+    for template in templates {
+      let use = NixOSDifference.Use(value: template.tree, name: "", service: template.fixed, node: node)
+      for difference in NixOSDifference.probes { difference.check(use, choice: "", &report) }
+    }
+    return report
+  }
+
   /// Returns the errors for a missing `program` or `command` in a service whose other keys need a unit.
   private static func reportMissingCommand(in service: YAMLNode) -> Report {
     let hasUnusedProgram =

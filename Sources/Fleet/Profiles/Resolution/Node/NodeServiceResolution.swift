@@ -16,8 +16,8 @@ struct NodeServiceResolution {
   func resolveServices(of node: Node) -> ResolvedNodeServices {
     var result = ResolvedNodeServices()
     let certificateNames = makeCertificateNames(for: node)
-    // `ServiceShape` checks each service against a node that has the services before it.
     var node = node
+    var templates: [ServiceTemplate] = []
     for name in composed.services.map(\.value) {
       let earlierCount = result.report.diagnostics.count
       if let template = loadTemplate(of: name, for: node, report: &result.report) {
@@ -27,6 +27,7 @@ struct NodeServiceResolution {
         result.collect(from: resolved)
         result.report.merge(checkPeerLists(of: name, in: resolved.evaluation))
         node.services.append(resolved.evaluation.service)
+        templates.append(template)
       }
       // A path under a password's name is still the value that the node has.
       let isDoubtful = result.report.diagnostics[earlierCount...].contains {
@@ -34,6 +35,7 @@ struct NodeServiceResolution {
       }
       if isDoubtful { result.doubtfulServices.insert(name) }
     }
+    result.report.merge(ServiceShape.reportProbes(in: templates, of: node))
     markDependencies(in: &node.services)
     result.services = node.services
     return result

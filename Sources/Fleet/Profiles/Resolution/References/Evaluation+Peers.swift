@@ -104,10 +104,7 @@ extension Evaluation {
     let needsAddress = Reference.form(form.value, has: "address")
     guard needsName || needsAddress else { return words }
     if let network, context.fleet.networks[network.value] == nil {
-      add(
-        Diagnostic(
-          MeaningRules.unknownNetwork, "no network named \(network.value)", at: network.span,
-          help: "declare it under networks in fleet.yaml"))
+      add(.undeclaredNetwork(network, among: context.fleet.networks))
       return nil
     }
     if let network, let bound = declared.network, network.value != bound.value {

@@ -63,10 +63,7 @@ enum PortResolution {
       }
       let network = node[PortKeys.network]
       if let network, evaluation.context.fleet.networks[network.value] == nil {
-        evaluation.add(
-          Diagnostic(
-            MeaningRules.unknownNetwork, "no network named \(network.value)", at: network.span,
-            help: "declare it under networks in fleet.yaml"))
+        evaluation.add(.undeclaredNetwork(network, among: evaluation.context.fleet.networks))
       }
       let scopes = node[PortKeys.from]
       var port = Port(
