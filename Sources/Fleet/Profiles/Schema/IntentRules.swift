@@ -16,8 +16,8 @@ enum IntentRules {
       The node does not get what the profile says: a package is missing, or a removed SSH key still logs in. \
       `imagegen explain KEY` says where a key has an effect.
       """,
-    example: "target: {distribution: debian, version: \"12\"}\npackages: [jq]",
-    instead: "target: {distribution: debian, version: \"12\"}  # and `apt-get install jq` on the node",
+    example: "target: {distribution: fedora, version: \"42\"}\npackages: [jq]",
+    instead: "target: {distribution: fedora, version: \"42\"}  # and `dnf install jq` on the node",
     ignoreWhen: "The key describes what something else sets up. To spare single nodes, set it to null there.")
   static let deferredKey = Rule(
     "PR101", "key-not-applied-by-deploy", .note,

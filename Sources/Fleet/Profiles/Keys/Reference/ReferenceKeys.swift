@@ -123,7 +123,11 @@ enum ReferenceKeys {
 
   static let defaultLeaderFormat: String = "{fqdn}:{port}"
 
-  static let each: Key<Name> = declare(.each, summary: "Service whose nodes are listed.", example: "store")
+  static let each: Key<Name> = declare(
+    .each,
+    summary:
+      "Service whose nodes are listed. `port`, `as`, `join`, `over`, `except` and `include` shape the list.",
+    example: "store")
 
   static let except: Key<String> = .init(
     "except", type: Grammar.choice(["self"]), summary: "Excludes this node.", example: "self")

@@ -13,12 +13,18 @@ enum FileKeys {
     example: "/etc/store/store.toml")
 
   static let mode: DefaultedKey<FileMode> = .init(
-    "mode", type: Grammar.mode, summary: "Permissions of the file.", default: "0644", origin: "file.mode",
-    example: "\"0640\"")
+    "mode", type: Grammar.mode,
+    summary: """
+      Permissions of the file. Without this key, an executable `source` gets 0755, and only its owner can read a file \
+      with a secret or with `keep`.
+      """,
+    default: "0644", origin: "file.mode", example: "\"0640\"")
 
   static let owner: DefaultedKey<AccountName> = .init(
-    "owner", type: Grammar.account, summary: "Owner of the file.", default: "root", origin: "file.owner",
-    example: "store")
+    "owner", type: Grammar.account,
+    summary:
+      "Owner of the file. Without this key, a file with a secret or with `keep` belongs to the service's `user`.",
+    default: "root", origin: "file.owner", example: "store")
 
   static let toml: Field = .init(
     "toml", type: .content, summary: "Content as a TOML table.",
