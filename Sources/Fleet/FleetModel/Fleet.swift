@@ -170,6 +170,11 @@ public struct Network: Sendable {
     names = Sourced(.hostsFile, .standard("network.names"))
   }
 
+  /// The router for all other destinations: the `gateway`, or else that of a default route in `routes`.
+  public var defaultRouter: IPAddress? {
+    gateway?.value ?? routes.first { $0.destination.value.prefix == 0 }?.gateway.value
+  }
+
   /// Whether nodes reach a router there without another one: it is in the block, has an address of the link alone, or
   /// there are no others in the block that it could be among.
   public func hasNeighbour(_ router: IPAddress) -> Bool {

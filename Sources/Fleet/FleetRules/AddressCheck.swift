@@ -156,7 +156,7 @@ enum AddressCheck {
               FleetRules.twoGateways, "\(node) has two default gateways, \(two.value) and \(one.value)",
               at: address.address.span,
               related: label("the first", two.span) + label("the second", one.span),
-              help: "remove the gateway of the internal network", node: node))
+              help: "remove the gateway of the internal network, and use `routes` there", node: node))
         }
       }
     }
@@ -212,10 +212,14 @@ enum AddressCheck {
       return report
     }
     if let gateway = network.gateway, gateway.value == address.value {
+      let route =
+        address.value.width == 32 ? "{0.0.0.0/0: \(address.value)}" : "{\"::/0\": \"\(address.value)\"}"
       report.add(
         Diagnostic(
           FleetRules.addressReserved, "address \(address.value) belongs to the gateway", at: address.span,
-          related: label("the gateway", gateway.span), help: "choose a free address for \(node)",
+          related: label("the gateway", gateway.span),
+          help:
+            "choose a free address for \(node); if it is the router, replace the network's `gateway` with `routes: \(route)`",
           node: place))
     }
     guard let block = network.block else {

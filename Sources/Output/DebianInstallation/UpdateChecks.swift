@@ -51,8 +51,7 @@ struct NetworkReach {
     let isTold: Bool = node.links.contains { !$0.automatic.isEmpty }
     self.networks = networks
     hasRouter =
-      isTold
-      || networks.contains { $0.gateway != nil || $0.routes.contains { $0.destination.value.prefix == 0 } }
+      isTold || networks.contains { $0.defaultRouter != nil }
     hasResolver = isTold || networks.contains { !$0.dns.isEmpty }
   }
 

@@ -70,6 +70,7 @@ class Offer:
     address: str
     server: str
     file: str
+    router: str = dataclasses.field(default="", compare=False)
 
     @classmethod
     def read(cls, message):
@@ -77,7 +78,8 @@ class Offer:
         while rest and rest[0] != 255:
             options[rest[0]], rest = rest[2:2 + rest[1]], rest[2 + rest[1]:]
         file = (options.get(67) or message[108:236]).partition(b"\0")[0].decode()
-        return cls(socket.inet_ntoa(message[16:20]), socket.inet_ntoa(message[20:24]), file)
+        return cls(socket.inet_ntoa(message[16:20]), socket.inet_ntoa(message[20:24]), file,
+                   socket.inet_ntoa(options[3]) if 3 in options else "")
 
 
 def raw(mac):

@@ -62,7 +62,11 @@ struct LinkPlan {
       if isStatic, let gateway = network.gateway {
         lines.append("route \(interface) default \(gateway.value)")
       }
-      lines += network.routes.map { "route \(interface) \($0.destination.value) \($0.gateway.value)" }
+      // A router has no route through itself.
+      let routes = network.routes.filter { route in
+        !link.addresses.contains { $0.address.value == route.gateway.value }
+      }
+      lines += routes.map { "route \(interface) \($0.destination.value) \($0.gateway.value)" }
       lines += network.dns.map { "dns \(interface) \($0.value)" }
     }
   }

@@ -26,7 +26,7 @@ extension BootSubnet {
   init?(_ network: Network, of fleet: Name) {
     guard let block = network.block?.value, block.base.width == 32 else { return nil }
     self.init(
-      block: block, gateway: network.gateway?.value, dns: network.dns.map(\.value).filter { $0.width == 32 },
+      block: block, gateway: network.defaultRouter, dns: network.dns.map(\.value).filter { $0.width == 32 },
       fleet: fleet)
   }
 }

@@ -34,7 +34,9 @@ extension MachineWiring {
       return link.cardAddresses.flatMap { mac in
         networks.isEmpty
           ? [Connection(mac: mac, network: nil, hasGateway: false)]
-          : networks.map { Connection(mac: mac, network: $0.block?.value, hasGateway: $0.gateway != nil) }
+          : networks.map {
+            Connection(mac: mac, network: $0.block?.value, hasGateway: $0.defaultRouter != nil)
+          }
       }
     }
   }

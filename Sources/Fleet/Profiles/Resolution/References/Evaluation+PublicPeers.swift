@@ -53,7 +53,8 @@ extension Evaluation {
   private func publicAddresses(of peer: NodeEntry, wanted: Name?) -> [LinkAddress] {
     peer.addresses.compactMap { item in
       guard wanted == nil || item.network == wanted, let network = context.fleet.networks[item.network],
-        network.isManaged, network.block == nil || network.gateway != nil && !item.address.value.isPrivate
+        network.isManaged,
+        network.block == nil || network.defaultRouter != nil && !item.address.value.isPrivate
       else { return nil }
       return LinkAddress(network: network, address: item.address)
     }
@@ -65,7 +66,7 @@ extension Evaluation {
       guard item.address.value.width == width, let network = context.fleet.networks[item.network] else {
         return false
       }
-      return network.gateway != nil || network.block == nil
+      return network.defaultRouter != nil || network.block == nil
     }
     return hasGateway
       || entry.automatic.contains { $0.method.value.width(in: context.fleet.networks[$0.network]) == width }
