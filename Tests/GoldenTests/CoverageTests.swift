@@ -47,6 +47,8 @@ import YAMLSources
     "NB062": "publish alone knows the loaders: see Tests/Netboot/BootServer/test_dhcp.py",
     "NB063": "publish alone knows the loaders: see Tests/Netboot/BootServer/test_dhcp.py",
     "NB064": "publish alone knows the server's cards: see Tests/Netboot/BootServer/test_dhcp.py",
+    "NB065": "publish alone knows the mode of DHCP: see Tests/Netboot/BootServer/test_dhcp.py",
+    "NB066": "publish alone knows the server's address: see Tests/Netboot/BootServer/test_dhcp.py",
     "NB075": "publish alone knows the root: see Tests/Netboot/BootServer/test_loaders.py",
     "NB076": "publish alone knows the root: see Tests/Netboot/BootServer/test_loaders.py",
     "NB077": "publish alone knows the root: see Tests/Netboot/BootServer/test_loaders.py",

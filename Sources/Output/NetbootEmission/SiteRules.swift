@@ -32,7 +32,30 @@ public enum SiteRules {
     instead: "imagegen publish --all --to pxe --server 10.9.0.2",
     ignoreWhen: "You copy the PXE directory to its server, or the host gets the address later.")
 
-  static let all: [Rule] = [unanswered, missingLoader, loaderWithoutVLANs, foreignAddress]
+  public static let secondDHCPServer: Rule = .init(
+    "NB065", "second-dhcp-server", .warning,
+    finds:
+      "A node with a service on UDP port 67 that is the boot server, or in whose network the boot server hands out addresses.",
+    why:
+      "Two programs cannot listen on one port of a host, and two servers in one network refuse each other's leases.",
+    example: "imagegen publish --all --to pxe  # in a fleet whose router runs dnsmasq or Kea",
+    instead: "imagegen publish --all --to pxe --server 10.9.0.2 --dhcp external",
+    ignoreWhen:
+      "That service is a relay, serves only other networks, or is the dnsmasq that reads the PXE directory.")
+
+  public static let closedServerPorts: Rule = .init(
+    "NB066", "boot-server-behind-firewall", .warning,
+    finds:
+      "A boot server that is a NixOS node, none of whose services declares a port that booting machines need.",
+    why: "NixOS's firewall closes all other ports, so the machines' requests time out.",
+    example: "imagegen publish --all --to pxe --server 10.9.0.1  # the address of a NixOS node",
+    instead:
+      "ports: {tftp: {udp: 69, from: [peers]}, http: {tcp: 80, from: [peers]}}  # in a service of that node",
+    ignoreWhen: "A module of yours opens the ports. On a node with such modules, this is a note.")
+
+  static let all: [Rule] = [
+    unanswered, missingLoader, loaderWithoutVLANs, foreignAddress, secondDHCPServer, closedServerPorts,
+  ]
 
   /// Returns the nodes that have one of these warnings.
   public static func affectedNodes(in report: Report) -> [String] {

@@ -80,6 +80,7 @@ public struct Publication: Sendable {
     }
     let siteCheck = SiteCheck(plan: draft.plan, serverCards: view.serverCards, files: images.files)
     report.merge(siteCheck.report(on: selected.nodes.map(\.node), in: edition))
+    for host in selected.siteHosts { report.merge(host.report(on: draft.plan)) }
     if changesDHCP { report.merge(siteCheck.report(onMachinesBeside: edition)) }
     if let note = siteCheck.leaseNote(for: selected.nodes.map(\.node)) { notes.append(note) }
     notes += site.adaptToOldServer(&edition, mode: draft.plan.dhcp)

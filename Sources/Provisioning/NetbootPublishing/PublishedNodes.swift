@@ -11,6 +11,8 @@ public struct PublishedNodes: Sendable {
   package let nodes: [PlacedNode]
   /// Those that are left out until their machines are discovered.
   let awaited: [PlacedNode]
+  /// The selected nodes that may be in the boot server's way, including those without the output `netboot`.
+  let siteHosts: [SiteHost]
   let fleets: [Fleet]
   /// Fleets that were asked for as a whole.
   let wholeFleets: Set<Name>
@@ -40,6 +42,7 @@ extension PublishedNodes {
   package init(_ built: [Node], of context: FleetContext) {
     self.init(
       nodes: built.map { PlacedNode(node: $0, folder: context.profiles.folder) }, awaited: [],
+      siteHosts: built.compactMap(SiteHost.init),
       fleets: [context.fleet],
       wholeFleets: [], report: Report(), registry: SourceRegistry())
   }
@@ -56,11 +59,16 @@ extension PublishedNodes {
       report.add(finding)
     }
     var (nodes, awaited): ([PlacedNode], [PlacedNode]) = ([], [])
+    var siteHosts: [SiteHost] = []
     for part in report.hasErrors ? [] : selection.parts {
       let context = discovers ? part.context.awaitingHardware : part.context
-      let resolved = await part.nodes.mapped(jobs: jobs) { Self.checked($0, in: context) }
-      for (name, checked) in zip(part.nodes, resolved) {
+      let resolved = await part.nodes.mapped(jobs: jobs) { name in
+        let loaded = FleetLoading.node(name, in: context)
+        return (loaded.value.flatMap { SiteHost($0.node) }, Self.checked(loaded, in: context))
+      }
+      for (name, (siteHost, checked)) in zip(part.nodes, resolved) {
         report.merge(checked.report)
+        if let siteHost { siteHosts.append(siteHost) }
         if let found = checked.value, found.node.outputs.contains(.netboot) {
           let placed: PlacedNode = PlacedNode(node: found.node, folder: part.context.profiles.folder)
           if found.lacksHardware { awaited.append(placed) } else { nodes.append(placed) }
@@ -73,12 +81,14 @@ extension PublishedNodes {
     }
     let whole = selection.parts.filter { !$0.isByName }.map(\.context.fleet.name.value)
     return Self(
-      nodes: nodes, awaited: awaited, fleets: selection.parts.map(\.context.fleet), wholeFleets: Set(whole),
+      nodes: nodes, awaited: awaited, siteHosts: siteHosts, fleets: selection.parts.map(\.context.fleet),
+      wholeFleets: Set(whole),
       report: report, registry: selection.registry)
   }
 
-  private static func checked(_ name: Name, in context: FleetContext) -> Checked<ResolvedNode> {
-    let resolved = FleetLoading.node(name, in: context)
+  private static func checked(_ resolved: Checked<ResolvedNode>, in context: FleetContext) -> Checked<
+    ResolvedNode
+  > {
     guard var found = resolved.value, !resolved.report.hasErrors else {
       return Checked(nil, resolved.report)
     }

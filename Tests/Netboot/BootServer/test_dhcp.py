@@ -222,3 +222,51 @@ dhcp-boot=tag:ipxe,site.ipxe,,{ROUTER}
         for words in "publish signed --loader ipxe", "boot retire signed", "boot rollback":
             self.assertIn(changed, self.imagegen(words))
         self.assertIn("remove imagegen's lines", self.imagegen(f"publish --all --dhcp proxy --server {SERVER}"))
+
+
+class OwnRouter(DHCPCase):
+    """The router of the network is a node of the fleet, and may be its DHCP server."""
+
+    def write_router(self, address=ROUTER, ports=None):
+        if ports:
+            service = {"service": "dhcp", "existing-unit": "dnsmasq.service", "ports": ports}
+            self.office.write("profiles/rack/services/dhcp.yaml", json.dumps(service))
+        self.write_node("router", {"lan": {"mac": mac(2), "addresses": {"lan": address}}}, services=["dhcp"] if ports else [])
+
+    def codes(self, options):
+        return re.findall(r"warning\[(NB06[56])]", self.imagegen(f"publish --all {options}"))
+
+    def test_the_help_for_the_gateways_address_leads_to_leases_with_that_router(self):
+        self.imagegen("publish --all")
+        self.write_router()
+        routes = re.search("`routes: {(.*): (.*)}`", self.refused("publish --all"))
+        fleet = self.office.path / "profiles/rack/fleet.yaml"
+        fleet.write_text(fleet.read_text().replace(f'"gateway": "{ROUTER}"', f'"routes": {json.dumps({routes[1]: routes[2]})}'))
+        self.assertNotIn("warning", self.imagegen(f"publish --all --server {SERVER}"))
+        request = Request(mac(2))
+        with self.own_dnsmasq():
+            self.assertEqual(exchange([CONTROL], request)[CONTROL].router, ROUTER)
+
+    def test_a_second_server_in_the_network_gets_a_warning(self):
+        self.write_router("10.9.0.53", {"dhcp": {"udp": 67, "from": ["clients"]}})
+        self.assertRegex(self.imagegen("publish --all"), r"(?s)NB065.*rack/router runs a DHCP server.*--dhcp external` and --server")
+        for mode, codes in ("own", ["NB065"]), ("proxy", []), ("none", []), ("external", []):
+            self.assertEqual(self.codes(f"--server {SERVER} --dhcp {mode}"), codes, mode)
+
+    def test_a_server_in_another_network_gets_none(self):
+        self.write_router("10.9.0.53", {"dhcp": {"udp": 67, "from": ["clients"]}})
+        self.write_node("router", {"data": {"mac": mac(2), "addresses": {"data": "10.20.0.1"}}}, services=["dhcp"],
+                        **{"outputs-": ["netboot"]})
+        self.assertEqual(self.codes(f"--server {SERVER}"), [])
+
+    def test_a_boot_server_on_that_node_needs_external_and_open_ports(self):
+        ports = {"dhcp": {"udp": 67, "from": ["clients"]}}
+        self.write_router(SERVER, ports)
+        self.assertCountEqual(self.codes(f"--server {SERVER} --dhcp proxy"), ["NB065", "NB066"])
+        output = self.imagegen(f"publish --all --server {SERVER} --dhcp external")
+        self.assertNotIn("NB065", output)
+        for transport, number in re.findall(r"(tcp|udp) (\d+)", re.search("no service opens (.*)", output)[1]):
+            ports[f"port{number}"] = {transport: int(number), "from": ["peers"]}
+        self.assertEqual(ports.keys(), {"dhcp", "port80", "port69"})
+        self.write_router(SERVER, ports)
+        self.assertEqual(self.codes(f"--server {SERVER} --dhcp external"), [])
