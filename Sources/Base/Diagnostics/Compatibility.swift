@@ -71,6 +71,7 @@ extension Compatibility {
     case homeInState
     case executableState
     case stateOnLateMounts
+    case restrictedSSHOnNixOS
   }
 
   /// A row of the table that `imagegen explain fleet.imagegen` prints.
@@ -115,19 +116,20 @@ extension Compatibility.Change {
     case .strictArming:
       .init(
         since: "0.4.0",
-        situation: "`boot arm` orders a wipe",
+        situation: "`boot arm` allows a wipe",
         before: """
           a script needs no `--yes`; the pending installation never expires, and after `--expires` the machine asks at \
           its console
           """,
         after: """
-          a script needs `--yes`; the server ends an unclaimed order after a day, or after `--expires`
+          a script needs `--yes`; the server cancels an installation that has not begun after a day, or after \
+          `--expires`
           """)
     case .existingBootRoot:
       .init(
         since: "0.4.0",
         situation: "`boot arm --to` names a directory that is not a PXE directory yet",
-        before: "warns, and creates the root",
+        before: "warns, and creates it",
         after: "refuses")
     case .voterProtection:
       .init(
@@ -309,6 +311,12 @@ extension Compatibility.Change {
         situation: "The mount of a service's `state` returns, and the service has no `writes`",
         before: "the service stays stopped",
         after: "the service starts")
+    case .restrictedSSHOnNixOS:
+      .init(
+        since: "0.6.0",
+        situation: "A service for `sshd.service` on NixOS restricts its port with `from` or `network`",
+        before: "the port stays open to everyone, with a warning",
+        after: "the firewall restricts it")
     }
   }
 }

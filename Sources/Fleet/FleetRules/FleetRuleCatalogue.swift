@@ -16,6 +16,7 @@ public enum FleetRules {
     OpenPortCheck.containerRule, ContainerCheck.storedSecret, OpenPortCheck.rule,
     HealthWaitCheck.missingCheckRule, HealthWaitCheck.noEffectRule,
     PortConflictCheck.lockoutRule, PortSourceCheck.rule, PortSourceCheck.outsideTunnelRule,
+    SSHPortCheck.lockoutRule, BroadcastPortCheck.rule,
   ].sorted { $0.code < $1.code }
 
   static let duplicateNode = Rule(

@@ -14,6 +14,8 @@ public enum NodeCheck {
     report.merge(ContainerCheck.report(on: node))
     report.merge(OpenPortCheck.report(on: node))
     report.merge(PortSourceCheck.report(on: node))
+    report.merge(SSHPortCheck.report(on: node))
+    report.merge(BroadcastPortCheck.report(on: node))
     report.merge(RestoreCheck.report(on: node))
     report.merge(LinkCheck.report(on: node))
     report.merge(ReachCheck.report(on: node))

@@ -145,6 +145,7 @@ struct ConfigurationModule {
       let list = NixExpression.list(ports.value.map(NixExpression.integer))
       set.add("ports", to: list.asDefault, ports.origin)
     }
+    if node.restrictsSSHOnNixOS { set.add("openFirewall", to: .boolean(false), node.hasFirewall.origin) }
     set.add("settings", to: .set(settings), origin)
     if let key = node.deliveries.first(where: { $0.reference == .hostKey }) {
       var entry = NixSet()

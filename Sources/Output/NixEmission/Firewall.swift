@@ -3,7 +3,7 @@ internal import Diagnostics
 internal import FleetModel
 internal import NodeUnits
 
-/// The attributes of `networking.firewall`. ssh opens its own port.
+/// The attributes of `networking.firewall`. ssh opens its own ports, unless a service restricts one of them.
 struct Firewall {
   /// The statement with which a rule of closed-ports.nix marks a packet for a closed port.
   private static let closingStatement: String = "meta priority set 1a6e:1"
@@ -22,7 +22,7 @@ struct Firewall {
     guard node.hasFirewall.value else { return set }
     report.merge(access.report)
     for transport in Port.TransportProtocol.allCases {
-      let ports = (access.open[transport] ?? []).sorted { $0.value.first < $1.value.first }
+      let ports = openPorts(transport).sorted { $0.value.first < $1.value.first }
       guard let origin = ports.first?.origin else { continue }
       let members = PortSet(ports.map(\.value), transport: transport).members.map(\.numbers)
       let numbers = members.filter { $0.count == 1 }.map { NixExpression.integer($0.lowerBound) }
@@ -35,6 +35,16 @@ struct Firewall {
       set.add("extraInputRules", to: Self.text(of: access.lines), origin)
     }
     return set
+  }
+
+  /// Returns the ports that are open to everyone, with those of sshd that NixOS no longer opens and no service restricts.
+  private func openPorts(_ transport: Port.TransportProtocol) -> [Sourced<PortRange>] {
+    let declared = access.open[transport] ?? []
+    guard transport == .tcp, node.restrictsSSHOnNixOS else { return declared }
+    let listening = node.access.listeningPorts ?? Sourced([22], .standard("nixos.ssh"))
+    let restricted = node.restrictedSSHPorts.map(\.range)
+    let ranges = listening.value.compactMap { PortNumber($0) }.map(PortRange.init(only:))
+    return declared + ranges.filter { !restricted.contains($0) }.map { Sourced($0, listening.origin) }
   }
 
   /// For closed-ports.nix. Its lists take single numbers, so they get the first of a range, and a rule closes the rest.

@@ -107,7 +107,7 @@ public struct PortAccess {
       report.add(
         Diagnostic(
           NodeUnitRules.openToAll,
-          "the firewall cannot identify peers of \(port.name.value): \(node.name.value) has no address",
+          "the firewall cannot identify peers of \(port.name.value), so it admits everyone: \(node.name.value) has no address",
           at: port.number.span, help: "add `addresses` to the node", node: node.name.value.description))
       open[port.transport, default: []].append(Sourced(port.range, port.number.origin))
       return
@@ -157,8 +157,11 @@ public struct PortAccess {
   private func openToAll(_ port: Port, in network: Network) -> Diagnostic {
     Diagnostic(
       NodeUnitRules.openToAll,
-      "the firewall cannot identify peers of \(port.name.value) in \(network.name.value)",
-      at: port.number.span, help: "add a `cidr` to the network", node: node.name.value.description)
+      "the firewall cannot identify peers of \(port.name.value) in \(network.name.value), so it admits everyone",
+      at: port.number.span,
+      help:
+        "write addresses or prefixes in `from`, or add a `cidr` to the network if all its hosts are yours",
+      node: node.name.value.description)
   }
 
   /// The networks that a port is reached in, at addresses that something else gives.

@@ -19,6 +19,7 @@ CLONE_NEWNET = 0x40000000
 LIBC = ctypes.CDLL(None, use_errno=True)
 # An allowed connection may take long on a busy machine. A dropped one never answers.
 TIMEOUTS = {True: 30.0, False: 1.0}
+PUBLIC_PORTS = ["tcp 2222", "tcp 40000", "tcp 40010"]
 # The neighbour has an address in the LAN, the allowed address, the one after it, and one of the tunnel's.
 NEIGHBOUR = {"10.9.0.11": ["10.9.0.12", "198.51.100.7", "198.51.100.8", "10.21.0.3"],
              "fd00:9::11": ["fd00:9::12", "2001:db8::7", "2001:db8::8", "fd00:21::3"]}
@@ -147,7 +148,7 @@ def main():
         set_sysctl(key, value)
     # These two bind the tunnel's addresses before it exists.
     listeners = [socket.create_server(place, family=family_of(place[0])) for place in (("10.21.0.1", 5434), ("fd00:21::1", 5435))]
-    listeners += [site.listen_everywhere(port) for port in [*expected, "tcp 40000", "tcp 40010"]]
+    listeners += [site.listen_everywhere(port) for port in [*expected, *PUBLIC_PORTS]]
     site.start_tunnel()
 
     without_rules = site.find_open_paths(dict.fromkeys(expected, PATHS))
@@ -156,7 +157,7 @@ def main():
     run("nft -f /run/rules.nft")
     result["reached"] = site.find_open_paths(expected)
     result["early_listeners"] = [site.reaches(PATHS[0], "tcp 5434", True), site.reaches(PATHS[1], "tcp 5435", True)]
-    result["public_range"] = [site.reaches("lan 198.51.100.8>10.9.0.11", port, True) for port in ("tcp 40000", "tcp 40010")]
+    result["public_ports"] = [site.reaches("lan 198.51.100.8>10.9.0.11", port, True) for port in PUBLIC_PORTS]
     result["joined_flow"] = [site.joins_flow("10.21.0.2", "10.21.0.1", "udp 5140"), site.joins_flow("fd00:21::2", "fd00:21::1", "udp 5141")]
     # A container engine publishes a port of the range, by translating it to one that is open.
     run("""nft add table ip engine; nft 'add chain ip engine published { type nat hook prerouting priority dstnat; }'

@@ -22,7 +22,8 @@ defaults: """
 NODE = """node: a
 mac: "52:54:00:09:00:01"
 addresses: {mesh: 10.21.0.1, mesh6: "fd00:21::1", lan: 10.9.0.11, six: "fd00:9::11"}
-services: [app]
+services: [app, ssh]
+access: {ssh: 10.21.0.1, port: 2222}
 """
 SERVICE = """service: app
 program: {server: {path: /opt/app/server}}
@@ -42,12 +43,14 @@ ports:
   media: {udp: 31000-31100, from: [198.51.100.7]}
   public: {tcp: 40000-40010, from: [clients]}
 """
+# NixOS opens sshd's ports by itself. Its other port, 2222, has to stay open.
+SSH = "service: ssh\nexisting-unit: sshd.service\nports: {ssh: {tcp: 22, network: mesh, from: [peers]}}\n"
 
 TUNNEL, TUNNEL6 = "tunnel 10.21.0.2>10.21.0.1", "tunnel fd00:21::2>fd00:21::1"
 OFFICE = {"lan 198.51.100.7>10.9.0.11", "lan 2001:db8::7>fd00:9::11"}
 # For each port, the paths that must reach it. tunnel.py tries all the others too.
 EXPECTED = {
-    "tcp 5432": {TUNNEL}, "tcp 5433": {TUNNEL6}, "udp 5140": {TUNNEL}, "udp 5141": {TUNNEL6}, "tcp 8080": {TUNNEL},
+    "tcp 22": {TUNNEL}, "tcp 5432": {TUNNEL}, "tcp 5433": {TUNNEL6}, "udp 5140": {TUNNEL}, "udp 5141": {TUNNEL6}, "tcp 8080": {TUNNEL},
     "tcp 7946": {TUNNEL, TUNNEL6, "lan 10.9.0.12>10.9.0.11", "lan fd00:9::12>fd00:9::11"},
     "tcp 9100": {TUNNEL, TUNNEL6} | OFFICE,
     "tcp 30000": OFFICE, "tcp 30050": OFFICE, "tcp 30100": OFFICE,
@@ -57,7 +60,7 @@ EXPECTED = {
 
 def write_fleet(directory, defaults):
     files = {"fleet.yaml": FLEET + defaults + "\n", "nodes/a.yaml": NODE + (DISK if defaults == NIXOS else ""),
-             "services/app.yaml": SERVICE}
+             "services/app.yaml": SERVICE, "services/ssh.yaml": SSH}
     for name, text in files.items():
         (directory / name).parent.mkdir(parents=True, exist_ok=True)
         (directory / name).write_text(text)
@@ -74,6 +77,6 @@ def check_site(test, rules, sysctl):
     test.assertEqual(result["unreached_without_rules"], [])
     test.assertEqual({port: set(paths) for port, paths in result["reached"].items()}, EXPECTED)
     test.assertEqual(result["early_listeners"], [True, True])
-    test.assertEqual(result["public_range"], [True, True])
+    test.assertEqual(result["public_ports"], [True, True, True])
     test.assertEqual(result["published"], {"198.51.100.7": True, "198.51.100.8": False})
     test.assertEqual(result["joined_flow"], [False, False])

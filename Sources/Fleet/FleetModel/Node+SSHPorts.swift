@@ -1,0 +1,22 @@
+internal import Diagnostics
+
+extension Node {
+  private static let sshUnits: [String] = ["ssh.service", "ssh.socket", "sshd.service", "sshd.socket"]
+
+  /// The TCP ports that a service declares for the system's sshd, and does not open to everyone.
+  public var restrictedSSHPorts: [Port] {
+    services.lazy.filter { $0.existingUnit.map { Self.sshUnits.contains($0.value) } ?? false }
+      .flatMap(\.ports).filter { $0.transport == .tcp && (!$0.isForClients || $0.network != nil) }
+  }
+
+  /// Whether imagegen's rules decide who reaches sshd on NixOS, which otherwise opens its ports to everyone.
+  public var restrictsSSHOnNixOS: Bool {
+    hasFirewall.value && compatibility.includes(.restrictedSSHOnNixOS) && !restrictedSSHPorts.isEmpty
+  }
+
+  /// Returns whether NixOS opens a port for sshd, although the profile restricts it.
+  public func isOpenedForSSH(_ port: Port) -> Bool {
+    target.isNixOS && !compatibility.includes(.restrictedSSHOnNixOS) && port.transport == .tcp
+      && restrictedSSHPorts.contains { $0.range == port.range }
+  }
+}

@@ -1,0 +1,4 @@
+service: ssh
+existing-unit: sshd.service
+ports:
+  ssh: {tcp: 22, network: mesh, from: [peers]}
