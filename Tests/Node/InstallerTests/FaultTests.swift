@@ -10,6 +10,8 @@ import Testing
 /// the jobs `install-*` of the soak suite do; otherwise it is a sample.
 @Suite(.requires(.openSSL), .serialized) struct FaultTests {
   static let isFull = unsafe getenv("IMAGEGEN_FAULTS").map { unsafe String(cString: $0) } == "all"
+  /// `$IMAGEGEN_ONE_IN=10` reduces the full sweep of errors to a seeded tenth of its runs.
+  static let oneIn = unsafe getenv("IMAGEGEN_ONE_IN").map { unsafe Int(String(cString: $0)) ?? 0 } ?? 1
   /// EIO, ENOSPC, EDQUOT, EROFS, EACCES, EPERM, ENOMEM, EMFILE, EINTR, EAGAIN, EEXIST, ELOOP, EXDEV, ETXTBSY, ENOSYS.
   static let errnos: [Int32] = [5, 28, 122, 30, 13, 1, 12, 24, 4, 11, 17, 40, 18, 26, 38]
 
@@ -193,6 +195,7 @@ import Testing
   }
 
   @Test(arguments: Case.allCases) func everyErrorAtEveryCall(what: Case) throws {
+    try #require(Self.oneIn > 0, "set IMAGEGEN_ONE_IN to a whole number above 0")
     try Demo.with { demo in
       var random = Draws()
       let (words, invariants) = try prepare(what, demo)
@@ -203,6 +206,7 @@ import Testing
       var isFresh = true
       for call in points(whole.count, sample: 5, &random) {
         for errno in Self.isFull ? Self.errnos : [Self.errnos[random.next(below: Self.errnos.count)]] {
+          if Self.isFull, random.next(below: Self.oneIn) != 0 { continue }
           if !isFresh { root = try copy(demo) }
           let calls = LabCalls()
           calls.fail = (call, errno)

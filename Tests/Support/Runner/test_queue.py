@@ -91,6 +91,11 @@ class Hangs(WorkshopCase):
         output = self.run_tests(self.table.replace("default", "soak"), "soak", "--minutes", "0.05")
         self.assertRegex(output, "skipped: hangs, as .*\nskipped: other, as the 0.05 minutes were over")
 
+    def test_in_soak_no_job_passes_one_that_needs_the_whole_machine(self):
+        rows = {"first": 0.1, "whole": "inf", "last": 0.1}
+        self.run_tests("".join(f'[soak.{name}]\nrun = "echo {name} >>ran"\nload = {load}\n' for name, load in rows.items()), "soak")
+        self.assertEqual((self.directory / "ran").read_text().split(), list(rows))
+
     def test_soak_reports_a_failure_in_a_job_that_would_outlast_its_minutes(self):
         self.write("sweep.py", "import time\ndef test_first(): assert False\ndef test_second(): time.sleep(300)\n")
         for row, minutes in ('pytest = "sweep.py"', "2"), ('run = "echo ✘ Test first recorded an issue; sleep 300"', "0.1"):

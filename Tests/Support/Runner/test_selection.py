@@ -43,6 +43,13 @@ class Selection(WorkshopCase):
         self.assertEqual(self.read("ran").split(), ["second", "first", "second"])
         self.assertIn("it ran no test", self.run_tests("", "lab", "cluster::nothing", status=1))
 
+    def test_a_list_refuses_a_word_that_chooses_no_test(self):
+        self.write("Tests/Rollout/Lab/cluster.py", CASES)
+        self.assertIn("cluster.Basics", self.run_tests("", "lab", "cluster::second", "--list"))
+        output = self.run_tests("", "lab", "cluster::second", "cluster::nothing", "--list", status=2)
+        self.assertIn("no test of cluster.Basics has nothing in its name", output)
+        self.assertFalse((self.directory / "ran").exists())
+
     def test_a_job_of_another_suite_runs_with_the_offered_command(self):
         table = '[vm]\nboot.run = "true"'
         offered = re.search("`scripts/test (.*)`", self.run_tests(table, "boot", status=2))[1]

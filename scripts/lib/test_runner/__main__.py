@@ -16,7 +16,7 @@ from . import figures, logs, reports
 from .execution import Result
 from .jobs import LOCAL_SUITES, ROOT, SUITES, Job, UsageError, require
 from .schedule import Queue
-from .selection import add_prerequisites, select
+from .selection import add_prerequisites, require_matching_tests, select
 from .table import Table
 
 
@@ -123,6 +123,8 @@ def main() -> int:
         print(f"{len(jobs) - len(remaining)} of {len(jobs)} jobs passed in their last run, and are left out", file=sys.stderr)
         jobs = remaining
     if arguments.list:
+        for job in (each for each in jobs if each.keywords):
+            require_matching_tests(job, make_environment(arguments.suite))
         signal.signal(signal.SIGPIPE, signal.SIG_DFL)
         reports.print_list(jobs)
         return 0

@@ -1,6 +1,7 @@
 """Runs as many jobs at a time as fit the processors."""
 
 import dataclasses
+import math
 import multiprocessing
 import multiprocessing.connection
 import os
@@ -42,8 +43,13 @@ class Queue:
         while waiting or self.running:
             for job in list(waiting):
                 unfinished = [*waiting, *(each.job for each in self.running.values())]
-                if not any(other.name in job.needs + job.after for other in unfinished) and self._admit(job):
+                if any(other.name in job.needs + job.after for other in unfinished):
+                    continue
+                if self._admit(job):
                     waiting.remove(job)
+                elif self.skips_late_jobs and math.isinf(job.load):
+                    # If smaller jobs could pass it, the time would always be over before the machine is free.
+                    break
             if self.running:
                 self._report(*self._wait())
 

@@ -2,9 +2,14 @@
 
 import dataclasses
 import fnmatch
+import shlex
+import subprocess
 
 from .jobs import PREPARATION, Job, UsageError, require
 from .table import Table
+
+# pytest exits with this status if it finds no test.
+NO_TESTS_STATUS: int = 5
 
 
 def select(table: Table, suite: str, names: list[str]) -> list[Job]:
@@ -38,6 +43,18 @@ def filter_by_names(jobs: list[Job], names: list[str]) -> list[Job]:
                 raise UsageError(f"{job.name} is not a job of Python tests, so it runs only as a whole; remove `::{keyword}`")
             keywords.setdefault(job, []).append(keyword)
     return [dataclasses.replace(job, keywords=tuple(words)) if all(words) else job for job, words in keywords.items()]
+
+
+def require_matching_tests(job: Job, environment: dict[str, str]) -> None:
+    """Raises an error if one of the job's keywords chooses no test."""
+    for keyword in job.keywords:
+        result = subprocess.run(
+            ["bash", "-c", f"scripts/lib/pytest --collect-only --quiet -k {shlex.quote(keyword)} {job.pytest}"],
+            env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+        if result.returncode == NO_TESTS_STATUS:
+            raise UsageError(f"no test of {job.name} has {keyword} in its name; look for another word in {job.pytest.split()[-1]}")
+        if result.returncode:
+            raise UsageError(f"the tests of {job.name} cannot be listed:\n{result.stdout}")
 
 
 def add_prerequisites(table: Table, jobs: list[Job]) -> list[Job]:
