@@ -197,8 +197,11 @@ class Figures(OutageCase):
     """For `scripts/test bench`. A client that keeps its connection needs gunicorn's threads."""
 
     def test_failed_requests_by_key_and_release(self):
-        releases = {"good": ({}, 0), "exits": ({"start": "raise OSError()"}, 1), "answers 500": ({"status": "500 Broken"}, 1)}
-        for name, keys in {"neither": {}, "both": {"try_first": True, "port": {"socket": True}}}.items():
+        fleet = self.lab.profiles / "fleet.yaml"
+        fleet.write_text(fleet.read_text().replace("imagegen: 0.3.0", "imagegen: 0.6.0"))
+        releases = {"good": ({}, 0), "exits": ({"start": "raise OSError()"}, 1), "answers-500": ({"status": "500 Broken"}, 1)}
+        failed = {}
+        for name, keys in {"plain": {}, "seamless": {"try_first": True, "port": {"socket": True}}}.items():
             for keeps_alive in False, True:
                 settings = keys | {"threads": 1 + 3 * keeps_alive}
                 self.write("before", **settings)
@@ -206,6 +209,9 @@ class Figures(OutageCase):
                 for release, (flaw, status) in releases.items():
                     self.write(release, **settings, **flaw)
                     met = self.under_load(status, keeps_alive)[1]
-                    figure(f"{name}, {'keep-alive' if keeps_alive else 'new connections'}, {release}:", met)
+                    case = f"{name}-{release}" + ("-keep-alive" if keeps_alive else "")
+                    failed[case] = met["failed"]
+                    figure(case, f"{met['failed']} of {met['requests']}")
                     if keys and (status or not keeps_alive):
                         self.assertEqual(met["failed"], 0)
+        figure("seamless", sum(failed[f"seamless-{release}"] for release in releases))
