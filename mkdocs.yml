@@ -85,6 +85,8 @@ nav:
   - Reference:
       - Commands: reference/commands.md
       - reference/profile-keys.md
+      - reference/nixos-keys.md
+      - reference/versions.md
       - reference/output.md
       - reference/units.md
       - reference/sandboxes.md
