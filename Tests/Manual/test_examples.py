@@ -3,13 +3,14 @@
 - A block whose first line is `# PATH` is saved as that file. If the repository has a file of that name in profiles/,
   the block must be that file.
 - In a `console` block, each line that begins with `$ ` is run. Each line below it must be in its output, in this
-  order. A command may fail only if the page shows what it prints.
+  order. A command may fail only if the page shows what it prints. Only root runs those of the installer.
 - At the end, each fleet of which the page has shown a profile must pass `check`, and `build` unless it has containers.
 
 A page without a fleet of its own gets the example fleets, with their secrets. Unless the page runs `git init`, the
 directory is a git repository that tracks the page's files. Unless it runs `git commit`, they are also committed.
 """
 
+import os
 import pathlib
 import re
 import tempfile
@@ -86,6 +87,8 @@ class Visit:
             self.reader.must(f"git add --force {path}" + (f"; {COMMIT}" if self.commits else ""))
 
     def run(self, block: Block, step: Step) -> None:
+        if os.geteuid() != 0 and step.command.startswith("imagegen-install "):
+            return
         result = self.reader.type(step.command)
         complaints = [f"does not print: {line}" for line in pages.lacking(step.shown, result.stdout)]
         if result.returncode and not set(step.shown) - {"", GAP}:
