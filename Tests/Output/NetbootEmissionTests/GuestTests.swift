@@ -104,7 +104,8 @@ import Testing
     for state in ["claimed", "installed"] {
       let marking = "imagegen-mark vda \(Self.nonce) $(imagegen-fact fleet)/node01 \(state)"
       #expect(
-        try place.run(marking + " && imagegen-claim --repeatable").errors.contains("with this permission before"))
+        try place.run(marking + " && imagegen-claim --repeatable").errors.contains(
+          "with this permission before"))
     }
   }
 
