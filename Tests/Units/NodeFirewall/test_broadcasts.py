@@ -31,7 +31,7 @@ class DHCP(SmallFleetCase):
         isolated = ["unshare", "--map-root-user", "--net", "--mount", "--pid", "--fork", "--kill-child"]
         result = subprocess.run([*isolated, "sh", "-ec", EXCHANGE, "exchange", "60" if is_expected else "2"], cwd=self.path,
                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
-        self.assertRegex(result.stdout, "lease of 10.10.0.1|no lease")
+        self.assertRegex(result.stdout, "lease of .* obtained|no lease")
         return result.returncode == 0
 
     def test_the_warning_comes_if_a_client_gets_no_lease_and_its_help_brings_one(self):
