@@ -13,6 +13,7 @@ from witness import PlainEtcd, Witness, works
 
 CLUSTERS = (ROOT / "docs/operating/clusters.md").read_text()
 BACKUPS = (ROOT / "docs/apps/backups.md").read_text()
+RESTORE_MAJORITY, REJOIN_OTHERS = re.findall("(?s)```sh\n(.*?)```", BACKUPS.split("## Restore a whole cluster")[1].split("\n## ")[0])
 NOTES = """service: notes
 program: {sh: {path: /bin/sh}}
 command: [{program: sh}, -ec, 'touch "$STATE_DIRECTORY/started"; exec sleep infinity']
@@ -43,24 +44,31 @@ class ReadinessWitness(Witness):
 
 class ClusterCase(BackupCase):
     def form(self):
-        """Deploys the cluster with a backup as the messages say, declares it formed, and starts writing."""
+        """Deploys the cluster with a backup as the messages say, and declares it formed."""
+        self.write_cluster()
+        self.configure(re.search("(?s)PR151.*?`(STOP: .*?)`", self.type("imagegen check"))[1])
+        self.start_cluster()
+        self.declare_formed()
+        self.assertNotRegex(self.type("imagegen lab deploy registry --yes"), "PR145|PR15|leaves the backup")
+
+    def write_cluster(self, version="0.6.0"):
         self.repository("")
         self.profiles = self.project / "profiles/registry"
         self.write(dict(re.findall(r"(?s)```yaml\n# profiles/registry/(\S+)\n(.*?)```", CLUSTERS)) | {"services/notes.yaml": NOTES})
         for section in "Add a node", "Remove a node":
             self.append("services/kv.yaml", re.search(f"(?s)## {section}\n.*?```yaml\n(.*?)```", CLUSTERS)[1])
         retarget(self.profiles)
-        secrets = re.findall("  backup-.*", self.type(f"{COMMIT}; imagegen init profiles/registry --backup"))
+        self.replace("fleet.yaml", "imagegen: 0.6.0", f"imagegen: {version}")
+        secrets = re.findall("  backup-.*", self.type("imagegen init profiles/registry --backup"))
         self.append("fleet.yaml", "\n".join(["secrets:", *secrets]))
         self.replace("services/kv.yaml", "2379, from: [peers]", "2379, from: [clients]")
         self.replace("fleet.yaml", "[kv]", "[kv, notes, backup]")
-        self.configure(re.search("(?s)PR151.*?`(STOP: .*?)`", self.type("imagegen check"))[1])
+
+    def start_cluster(self):
         self.start_hosts()
         self.type("imagegen lab deploy registry --yes --start-empty")
         for node in NODES:
             self.type(f"imagegen lab run {node} restic -- init")
-        self.declare_formed()
-        self.assertNotRegex(self.type("imagegen lab deploy registry --yes"), "PR145|PR15|leaves the backup")
         self.etcd = PlainEtcd()
 
     def append(self, file, text):
@@ -139,14 +147,13 @@ class LostCluster(ClusterCase):
         self.replace("fleet.yaml", "formed: true", re.search("without the data, set `(.*?)`", refusal)[1])
         self.type(offered_command(refusal, "--start-empty").replace("--yes", "--dry-run"))
         self.replace("fleet.yaml", " formed: false,", "")
-        majority, others = re.findall("(?s)```sh\n(.*?)```", BACKUPS.split("## Restore a whole cluster")[1].split("\n## ")[0])
         self.assertRegex(self.type("imagegen lab deploy registry --restore --dry-run"), "(?s)RO201.*restore only 2 voters")
-        self.assertNotIn("RO201", self.type(majority.replace("imagegen", "imagegen lab").strip() + " --dry-run"))
-        self.follow(majority)
+        self.assertNotIn("RO201", self.type(RESTORE_MAJORITY.replace("imagegen", "imagegen lab").strip() + " --dry-run"))
+        self.follow(RESTORE_MAJORITY)
         self.assertRegex(self.type("! imagegen lab deploy node01 --restore --dry-run"), "(?s)RO201.*set `formed: true`")
         self.declare_formed()
         self.replace("fleet.yaml", "voters:", "leader: node02, voters:")
-        self.follow(others.replace("remove node01", "remove node01 --yes"))
+        self.follow(REJOIN_OTHERS.replace("remove node01", "remove node01 --yes"))
         self.etcd.put(NODES["node01"], 0, 30)
         restored = [self.etcd.numbers(address) for address in NODES.values()]
         self.assertEqual(restored, [restored[0]] * 3)

@@ -65,10 +65,12 @@ class EarlierRoot(RackCase):
 
 
 class ArmedByFourthVersion(RackCase):
-    """For ba596261, n01 is installed and n02 is armed."""
+    """For that version, n01 is installed and n02 is armed."""
+
+    commit = "ba596261"
 
     def test_the_armed_machine_installs_itself_once_and_is_then_updated(self):
-        lab, earlier = self.lab, programs("ba596261", "imagegen", "imagegen-install") / "imagegen"
+        lab, earlier = self.lab, programs(self.commit, "imagegen", "imagegen-install") / "imagegen"
         self.save()
         (lab.directory / "password").write_text(PASSWORD)
         lab.run(f"""{earlier} secrets set bmc --from $LAB/password; {earlier} publish rack --to pxe --server {SERVER}
@@ -92,3 +94,7 @@ class ArmedByFourthVersion(RackCase):
         self.save()
         lab.run(f"imagegen deploy n02 --yes --pin n02={lab.fingerprint('n02')}")
         self.assertEqual(lab.state("n02")["version"], "0.2.0")
+
+
+class ArmedByFifthVersion(ArmedByFourthVersion):
+    commit = "1e6b610a"
