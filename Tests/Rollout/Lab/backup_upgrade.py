@@ -18,13 +18,14 @@ def using_programs_of(commit):
 
 class EarlierShop(BackupCase):
     commit, version = "ba596261", "0.4.0"
-    far_profiles = {name: text.replace("services=:", "services:") for name, text in FAR.items()}
+    # That version has no `=` for replacing a list.
+    services_key = "services:"
 
     def set_up_shop(self):
         """Deploys the shop, and saves its first two orders on another host."""
         self.repository(SHOP)
         output = self.type("imagegen init profiles/shop --app app/serve --port 8000 --backup")
-        self.write(self.far_profiles)
+        self.write({name: text.replace("services=:", self.services_key) for name, text in FAR.items()})
         self.follow(output)
         self.type(f"""echo {ADDRESS} | imagegen lab secrets set backup-repository; imagegen lab deploy shop --yes --start-empty
             imagegen lab run web1 restic -- init""")
@@ -66,7 +67,7 @@ class EarlierShop(BackupCase):
 
 class ShopOfFifthVersion(EarlierShop):
     commit, version = "1e6b610a", "0.5.0"
-    far_profiles = FAR
+    services_key = "services=:"
 
     def follow_upgrade_steps(self):
         self.type(f"sed -i 's/imagegen: 0.5.0/imagegen: 0.6.0/' profiles/shop/fleet.yaml; {COMMIT}; imagegen check")
