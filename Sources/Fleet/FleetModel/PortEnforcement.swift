@@ -26,6 +26,9 @@ extension Port {
   /// Whether `from` admits everyone.
   public var isForClients: Bool { scopes.contains { $0.value == .clients } }
 
+  /// Whether `from` admits only the node itself, which is also the default.
+  public var admitsOnlyOwnNode: Bool { scopes.allSatisfy { $0.value == .local } }
+
   /// The addresses and prefixes in `from`.
   public var sources: [Sourced<AddressBlock>] {
     scopes.compactMap { scope in

@@ -43,7 +43,7 @@ enum BroadcastPortCheck {
 
   private static func droppedRequests(to port: Port, on node: Node) -> Diagnostic? {
     guard let known = protocolsByPort[port.range.numbers.lowerBound], !node.isInUnmanagedNetwork(port),
-      port.scopes.contains(where: { $0.value != .local })
+      !port.admitsOnlyOwnNode
     else { return nil }
     let missingSource = known.clientSource.flatMap { port.hasSource(containing: $0.base) ? nil : $0 }
     guard port.network != nil || missingSource != nil && !port.isForClients else { return nil }

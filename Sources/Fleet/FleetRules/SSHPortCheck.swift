@@ -39,7 +39,7 @@ enum SSHPortCheck {
   private static func lockout(by port: Port, on node: Node) -> Diagnostic? {
     guard port.range.numbers.contains(node.access.port.map { Int($0.value.value) } ?? 22) else { return nil }
     let name = node.name.value.description
-    if port.scopes.allSatisfy({ $0.value == .local }) {
+    if port.admitsOnlyOwnNode {
       return Diagnostic(
         lockoutRule, "the firewall closes port \(port.range) of sshd to every other host", at: port.name.span,
         help: "add `from` to the port, with `peers` or the addresses of your operators", node: name)

@@ -20,7 +20,7 @@ enum NetworkNeed {
   static func waits(_ service: Service, on node: Node) -> Bool {
     guard let unit = service.existingUnit else {
       return service.join != nil || service.ports.isEmpty
-        || service.ports.contains { port in !port.scopes.allSatisfy { $0.value == .local } }
+        || service.ports.contains { !$0.admitsOnlyOwnNode }
         || hasOwnAddress(service, on: node)
     }
     let isEarly: Bool =

@@ -16,9 +16,7 @@ struct SiteHost: Sendable {
 
   /// Returns `nil` for a node that cannot be in the way.
   init?(_ node: Node) {
-    let reachable = node.services.flatMap(\.ports).filter { port in
-      port.scopes.contains { $0.value != .local }
-    }
+    let reachable = node.services.flatMap(\.ports).filter { !$0.admitsOnlyOwnNode }
     dhcpPort = reachable.first { $0.transport == .udp && $0.range.numbers.lowerBound == 67 }?.name
     closesOtherPorts = node.target.isNixOS && node.hasFirewall.value && node.ownConfiguration == nil
     guard dhcpPort != nil || closesOtherPorts else { return nil }

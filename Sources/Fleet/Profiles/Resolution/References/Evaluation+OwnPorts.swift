@@ -43,7 +43,7 @@ extension Evaluation {
     if service.existingUnit != nil {
       if let address = boundAddress(ofPort: name) { return address.bracketed }
       // NixOS's modules listen on the loopback interface until they are told otherwise.
-      if context.fleet.hasOwnFlake || (port?.scopes ?? []).allSatisfy({ $0.value == .local }) {
+      if context.fleet.hasOwnFlake || (port?.admitsOnlyOwnNode ?? true) {
         return "localhost"
       }
     }

@@ -200,7 +200,7 @@ extension Evaluation {
     to port: Port, of service: Name, on peer: NodeEntry, over network: Name?, at node: YAMLNode
   ) -> Bool {
     guard peer.name.value != entry.name.value else { return true }
-    let isClosed = peer.hasFirewall && port.scopes.allSatisfy { $0.value == .local }
+    let isClosed = peer.hasFirewall && port.admitsOnlyOwnNode
     guard port.isLoopback || isClosed else {
       return isAmongSources(port, of: service, on: peer, over: network, at: node)
     }
