@@ -48,6 +48,19 @@ ports: {{http: {{tcp: 8000, {port}}}}}
         self.write("node", "n1", "services: [web]\nfirewall: true")
         self.assertEqual(self.reach(), ["everyone", "nothing: the firewall cannot identify peers"])
 
+    def test_both_fixes_for_peers_in_a_network_without_a_cidr_restrict_the_port(self):
+        self.edit("fleet.yaml", "{cidr: 10.10.0.0/24}", "{}")
+        self.write("node", "n1", "addresses: {lan: dhcp}\nservices: [web]\nfirewall: true")
+        self.write_service("from: [peers]")
+        (warning,) = self.findings("NX013")
+        self.assertRegex(warning["help"], "prefixes in `from`, or add a `cidr`")
+
+        self.write_service("from: [192.0.2.0/24]")
+        self.assertEqual((self.findings("NX013"), self.reach()), ([], ["192.0.2.0/24", "firewall"]))
+        self.write_service("from: [peers]")
+        self.write_fleet()
+        self.assertEqual((self.findings("NX013"), self.reach()), ([], ["10.10.0.0/24", "firewall"]))
+
     def test_nixos_has_a_firewall_unless_the_profile_turns_it_off(self):
         self.type("""rm -r profiles; imagegen init profiles/shop --nixos; ssh-keygen -q -t ed25519 -N '' -f key
                      sed -i "s|<YOUR_SSH_PUBLIC_KEY>|$(cat key.pub)|" profiles/shop/fleet.yaml

@@ -19,6 +19,14 @@ class SSHPort(SmallFleetCase):
         self.write_site(DEBIAN, "network: mesh, from: [peers]", node=re.search("`(.*)`", warning["help"])[1])
         self.assertEqual(self.findings("FL134"), [])
 
+    def test_the_help_for_a_local_port_names_sources_that_end_the_warning(self):
+        self.write_site(DEBIAN, "from: [local]")
+        (warning,) = self.findings("FL134")
+        self.assertIn("`peers` or the addresses of your operators", warning["help"])
+        for source in "peers", "192.0.2.7":
+            self.write_site(DEBIAN, f"from: [local, {source}]")
+            self.assertEqual(self.findings("FL134"), [], source)
+
     def test_only_a_port_that_locks_deploy_out_gets_the_warning(self):
         for port, node, count in [("from: [local]", "", 1), ("from: [peers]", "", 0), ("network: lan, from: [peers]", "", 0),
                                   ("network: mesh, from: [peers]", "access: {ssh: n1.vpn.example}", 0),
