@@ -30,7 +30,9 @@ let
     "imagegen/tasks/${name}.sh".text =
       lib.optionalString (task.path != [ ]) "PATH=${lib.escapeShellArg (searchPath task.path)}; "
       + task.script;
-    "imagegen/tasks/${name}.inputs" = lib.mkIf (task.inputs != [ ]) { text = lib.concatLines task.inputs; };
+    "imagegen/tasks/${name}.inputs" = lib.mkIf (task.inputs != [ ]) {
+      text = lib.concatLines task.inputs;
+    };
     "imagegen/tasks/${name}.one-way" = lib.mkIf task.oneWay { text = ""; };
   };
 in
