@@ -110,15 +110,19 @@ public struct Delivery: Sendable {
   public var mode: FileMode
   /// Its owner.
   public var owner: AccountName
+  /// Whether a profile gives the path, so that it does not depend on `secrets-directory`.
+  public var hasOwnPath: Bool
 
   /// Makes a delivery.
   public init(
-    reference: SecretReference, path: Sourced<TargetPath>, mode: FileMode, owner: AccountName
+    reference: SecretReference, path: Sourced<TargetPath>, mode: FileMode, owner: AccountName,
+    hasOwnPath: Bool = false
   ) {
     self.reference = reference
     self.path = path
     self.mode = mode
     self.owner = owner
+    self.hasOwnPath = hasOwnPath
   }
 }
 

@@ -23,15 +23,24 @@ struct MemoryCheck {
   }
 
   private var secrets: Diagnostic? {
-    let delivered: Sourced<TargetPath>? = node.deliveries.map(\.path).first { disk.isInMemory($0.value) }
-    guard let path = delivered?.value ?? node.builtSecrets.first(where: disk.isInMemory) else { return nil }
+    if let delivery = node.deliveries.first(where: { disk.isInMemory($0.path.value) }) {
+      return describeLostSecret(delivery.path.value, at: delivery.path.span, hasOwnPath: delivery.hasOwnPath)
+    }
+    guard let path = node.builtSecrets.first(where: disk.isInMemory) else { return nil }
+    let span = path == node.clusterConfig?.path.value ? node.clusterConfig?.path.span : nil
     // A node starts its services without the files that the build makes, such as the console's password.
+    return describeLostSecret(path, at: span, hasOwnPath: span != nil, severity: .warning)
+  }
+
+  private func describeLostSecret(
+    _ path: TargetPath, at span: Span?, hasOwnPath: Bool, severity: Severity? = nil
+  ) -> Diagnostic {
+    let directory = persistentDirectory + "/secrets"
+    let change =
+      hasOwnPath ? "change this path to one in \(directory)" : "set `secrets-directory: \(directory)`"
     return finding(
-      .secretInMemory, "\(path) is gone when \(name) starts again", at: delivered?.span ?? node.name.span,
-      help: delivered?.span == nil
-        ? "set `secrets-directory: \(persistentDirectory)/secrets`, or add a volume for the file"
-        : "change this path to one in \(persistentDirectory)/secrets, or add a volume for the file",
-      severity: delivered == nil ? .warning : nil)
+      .secretInMemory, "\(path) is gone when \(name) starts again", at: span ?? node.name.span,
+      help: "\(change), or add a volume for the file", severity: severity)
   }
 
   private func data(of service: Service) -> [Diagnostic] {

@@ -182,7 +182,7 @@ struct CredentialResolution {
     resolved.deliveries.append(
       Delivery(
         reference: reference, path: place.path, mode: FileMode(reference.isPrivate ? 0o600 : 0o644),
-        owner: place.systemdID == nil ? user ?? .root : .root))
+        owner: place.systemdID == nil ? user ?? .root : .root, hasOwnPath: place.path.span != nil))
     if let id = place.systemdID {
       resolved.systemdCredentials.append(Credential(id: id, path: place.path.value))
     }
