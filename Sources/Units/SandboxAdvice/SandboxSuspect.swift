@@ -41,8 +41,21 @@ public struct SandboxSuspect {
 }
 
 extension ServiceSandbox {
-  /// The advice for a failure whose journal points to no restriction, or `nil` if the sandbox cannot be the cause.
-  public var generalAdvice: String? { drillAdvice.map { "fix the cause (if it may be the sandbox, \($0))" } }
+  /// Returns the advice for a failure whose journal points to no restriction, or `nil` if nothing suggests the sandbox.
+  ///
+  /// A program that answers an HTTP health check runs in its sandbox, and its answer is the better lead.
+  public func generalAdvice(forFailure reason: String) -> String? {
+    guard !Self.containsHTTPStatus(reason) else { return nil }
+    return drillAdvice.map { "fix the cause (if it may be the sandbox, \($0))" }
+  }
+
+  /// Returns whether the reason for a failure quotes the answer to a health check, as in `GET /up: 400`.
+  private static func containsHTTPStatus(_ reason: String) -> Bool {
+    let parts = reason.split(separator: ": ")
+    return zip(parts, parts.dropFirst()).contains { request, answer in
+      request.hasPrefix("GET /") && Int(answer.prefix { !" ,;".contains($0) }) != nil
+    }
+  }
 
   /// The advice to find the exceptions by experiment, or `nil` where that cannot help. A lab has no NixOS hosts.
   var drillAdvice: String? {

@@ -135,7 +135,7 @@ struct SwitchRecovery: NodeOperation {
     var help =
       diagnosis.sandboxSuspect.map { "\($0.cause); \($0.remedy), \(retry)" }
       ?? outcome?.refusals.first?.help(using: suggestions)
-      ?? "\(advice(for: diagnosis.failedUnits)), \(retry)"
+      ?? "\(advice(for: diagnosis)), \(retry)"
     if let outcome, outcome.isAboutOtherUnits, node.services(withUnits: outcome.units).isEmpty {
       let arguments = outcome.units.map { " --allow-failed " + shellWord($0) }.joined()
       help += "; or accept the failure with `\(suggestions.retry)\(arguments)`"
@@ -149,12 +149,15 @@ struct SwitchRecovery: NodeOperation {
     return help + update.secretDelivery.recoveryHelp(suggestions: suggestions)
   }
 
-  /// Returns the first thing to try for these failed units.
-  private func advice(for units: [String]) -> String {
-    step.rollbackTarget != nil && units.contains(where: node.profile.existingUnits.contains)
-      ? "restore the service's earlier `health` if that has changed, or fix the cause"
-      : step.socketAdvice(for: node.services(withUnits: units))
-        ?? units.lazy.compactMap { ServiceSandbox(unit: $0, on: node.profile)?.generalAdvice }.first
-        ?? "fix the cause"
+  /// Returns the first thing to try for the failed units.
+  private func advice(for diagnosis: Diagnosis) -> String {
+    let units = diagnosis.failedUnits
+    if step.rollbackTarget != nil, units.contains(where: node.profile.existingUnits.contains) {
+      return "restore the service's earlier `health` if that has changed, or fix the cause"
+    }
+    let sandboxes = units.lazy.compactMap { ServiceSandbox(unit: $0, on: node.profile) }
+    return step.socketAdvice(for: node.services(withUnits: units))
+      ?? sandboxes.compactMap { $0.generalAdvice(forFailure: diagnosis.reason) }.first
+      ?? "fix the cause"
   }
 }

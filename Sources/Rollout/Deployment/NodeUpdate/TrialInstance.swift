@@ -60,7 +60,7 @@ struct TrialInstance: Sendable {
       let suspect = context.logJournal(journal, of: twin.service.unit, sandbox: sandbox, on: node)
       let remedy =
         suspect.map { "\($0.cause); \($0.remedy)" } ?? missingDependencyAdvice
-        ?? step.socketAdvice(for: [name]) ?? sandbox?.generalAdvice
+        ?? step.socketAdvice(for: [name]) ?? sandbox?.generalAdvice(forFailure: reason)
       return makeError(
         "keeps its release, as \(subject) has failed: \(reason)", remedy: remedy,
         suggestions: context.suggestions)
