@@ -1,7 +1,8 @@
 """Gives files with slips to the linter and to their own programs, and compares the verdicts.
 
-A file is refused if its program drops the file, a section, a line or a word of it. The linter must then report an error, and
-otherwise none. Tests/Interop/lint-agreement runs this for several versions; test_agreement.py runs a sample.
+A file is refused if its program drops the file, a section, a line or a word of it, or does not find the unit that it triggers.
+The linter must then report an error, and otherwise none. Tests/Interop/lint-agreement runs this for several versions;
+test_agreement.py runs a sample.
 """
 import json
 import random
@@ -58,7 +59,18 @@ def refused_units(systemd: Systemd, files: dict[str, str]) -> dict[str, str]:
     for name, text in files.items():
         if "[Install]" in text and not usual.search(text):
             said += [f"{name}: {line}" for line in enabling(systemd, name, text)]
-    return by_file(said)
+    refused = by_file(said)
+    loaded = {name: text for name, text in files.items() if name.split(".")[0] not in refused}
+    return refused | by_file([f"{name}: {line}" for name, text in loaded.items() for line in find_missing_unit(systemd, text)])
+
+
+def find_missing_unit(systemd: Systemd, text: str) -> list[str]:
+    """systemd does not start a timer, path or socket whose unit is missing, but `verify` only looks for required units."""
+    named = re.search(r"^(?:Unit|Service)=(.+)$", text, re.MULTILINE)
+    if not named or named[1] in valid_files.UNIT_HELPERS:
+        return []
+    said = systemd.verify({**valid_files.UNIT_HELPERS, "requiring.target": f"[Unit]\nRequires={named[1]}\n"})
+    return [line for line in said if "not found" in line]
 
 
 def enabling(systemd: Systemd, name: str, text: str) -> list[str]:

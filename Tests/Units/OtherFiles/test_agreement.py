@@ -1,7 +1,7 @@
 """A sample of what Tests/Interop/lint-agreement compares, with the systemd of this machine."""
 import unittest
 
-from agreement import Systemd, compare
+from agreement import Systemd, compare, refused_units
 
 
 class Agreement(unittest.TestCase):
@@ -14,3 +14,11 @@ class Agreement(unittest.TestCase):
                 self.assertGreater(min(result.refused, count - result.refused), count / 4)
                 self.assertEqual(result.listed(result.false), [])
                 self.assertGreaterEqual(result.share, 0.98, result.listed(result.missed))
+
+    def test_a_trigger_counts_as_refused_if_its_unit_is_missing(self):
+        triggers = {"timer": "[Timer]\nOnCalendar=daily\nUnit=", "path": "[Path]\nPathChanged=/srv/in\nUnit=",
+                    "socket": "[Socket]\nListenStream=8080\nService="}
+        for suffix, start in triggers.items():
+            with self.subTest(suffix):
+                files = {f"s1x.{suffix}": f"{start}helper.service\n", f"s2x.{suffix}": f"{start}helpeer.service\n"}
+                self.assertEqual(list(refused_units(Systemd(), files)), ["s2x"])
