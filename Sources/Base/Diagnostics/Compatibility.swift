@@ -72,6 +72,7 @@ extension Compatibility {
     case executableState
     case stateOnLateMounts
     case restrictedSSHOnNixOS
+    case misplacedStartLimits
   }
 
   /// A row of the table that `imagegen explain fleet.imagegen` prints.
@@ -317,6 +318,12 @@ extension Compatibility.Change {
         situation: "A service for `sshd.service` on NixOS restricts its port with `from` or `network`",
         before: "the port stays open to everyone, with a warning",
         after: "the firewall restricts it")
+    case .misplacedStartLimits:
+      .init(
+        since: "0.6.0",
+        situation: "A unit has a start limit in a section other than [Unit] or [Service] (SY003)",
+        before: "warning",
+        after: "error")
     }
   }
 }

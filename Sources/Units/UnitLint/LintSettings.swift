@@ -46,9 +46,11 @@ public struct LintSettings: Sendable {
   }
 
   /// Lowers a finding that its rule used to miss to a warning, unless the fleet has opted in to stricter rules.
-  public func new(_ finding: Diagnostic, if isNew: Bool = true) -> Diagnostic {
+  public func new(
+    _ finding: Diagnostic, if isNew: Bool = true, since change: Compatibility.Change = .stricterLintRules
+  ) -> Diagnostic {
     var finding: Diagnostic = finding
-    if isNew, !compatibility.includes(.stricterLintRules) {
+    if isNew, !compatibility.includes(change) {
       finding.severity = min(finding.severity, .warning)
     }
     return finding

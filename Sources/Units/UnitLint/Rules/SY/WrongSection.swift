@@ -24,26 +24,28 @@ enum WrongSection {
             help: "set it in the service that manages the control groups, such as user@.service"))
       }
       guard item.setting.directive == nil, let section = item.setting.section,
-        section.isTaken(by: item.unit.name.type),
-        !item.setting.name.hasPrefix("StartLimit")
+        section.isTaken(by: item.unit.name.type)
       else { return }
+      let isStartLimit = item.setting.name.hasPrefix("StartLimit")
+      // SY004 reports a start limit in [Service].
+      if isStartLimit, section == .service { return }
       let homes = DirectiveCatalogue.standard.directives(named: item.setting.name).flatMap(\.sections)
       guard let home = homes.first(where: { $0.isTaken(by: item.unit.name.type) }) ?? homes.first else {
         return
       }
       let fits = home.isTaken(by: item.unit.name.type)
-      report.add(
-        item.atName(
-          rule,
-          "\(item.setting.name)= has no effect in [\(section.rawValue)]; "
-            + (fits ? "it belongs in [\(home.rawValue)]" : "only [\(home.rawValue)] supports it"),
-          help: fits
-            ? "move the line to [\(home.rawValue)]"
-            : counterparts[item.setting.name].flatMap {
-              item.unit.name.type == $0.type ? "use \($0.name)=" : nil
-            }
-              ?? "remove the line: \(item.unit.name.type.rawValue) units do not support it",
-          fix: fits ? item.move(to: home) : nil))
+      let finding = item.atName(
+        rule,
+        "\(item.setting.name)= has no effect in [\(section.rawValue)]; "
+          + (fits ? "it belongs in [\(home.rawValue)]" : "only [\(home.rawValue)] supports it"),
+        help: fits
+          ? "move the line to [\(home.rawValue)]"
+          : counterparts[item.setting.name].flatMap {
+            item.unit.name.type == $0.type ? "use \($0.name)=" : nil
+          }
+            ?? "remove the line: \(item.unit.name.type.rawValue) units do not support it",
+        fix: fits ? item.move(to: home) : nil)
+      report.add(item.context.settings.new(finding, if: isStartLimit, since: .misplacedStartLimits))
     })
 
   /// What people mean who take a directive from another type of unit.
