@@ -1,7 +1,7 @@
 """A sample of what Tests/Interop/lint-agreement compares, with the systemd of this machine."""
 import unittest
 
-from agreement import Systemd, compare, refused_units
+from agreement import Systemd, compare, errors, refused_units
 
 
 class Agreement(unittest.TestCase):
@@ -22,3 +22,11 @@ class Agreement(unittest.TestCase):
             with self.subTest(suffix):
                 files = {f"s1x.{suffix}": f"{start}helper.service\n", f"s2x.{suffix}": f"{start}helpeer.service\n"}
                 self.assertEqual(list(refused_units(Systemd(), files)), ["s2x"])
+
+    def test_the_linter_accepts_the_same_names_for_addresses_as_systemd(self):
+        names = ["localhost", "Localhost", "LOCALHOST.", "localhost.localdomain", "a.localhost", "a.localhost.localdomain.",
+                 "any", "alocalhost", "localhost..", "localhost/8", "localdomain", "ANY", "Link-Local"]
+        files = {f"s{number}x.service": f"[Service]\nExecStart=/bin/true\nIPAddressAllow={name}\n" for number, name in enumerate(names)}
+        refused = refused_units(Systemd(), files)
+        self.assertEqual(len(refused), 6)
+        self.assertCountEqual(errors(Systemd(), "systemd/system", files, {}), refused)
