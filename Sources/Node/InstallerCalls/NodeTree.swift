@@ -259,6 +259,8 @@ public struct NodeTree {
       let inner = NodeTree(calls: calls, root: folder, above: path == "." ? above : above + path + "/")
       for name in try inner.list(".") { try inner.removeTree(name) }
     }
-    try removeEmptyFolder(path)
+    // A directory that has received a new file in the meantime stays, which is an error here.
+    let result = calls.removeFolder(root, path)
+    if result != -NodeErrno.missing.number { try check(result, "remove", path) }
   }
 }
