@@ -65,7 +65,7 @@ public enum LintFixes {
     _ findings: [Diagnostic], in targets: [LintTarget], lint: @escaping ([LintTarget]) -> Report
   ) -> [Diagnostic] {
     let safe: [Diagnostic] = findings.filter { $0.fix?.applicability == .safe }
-    return safe.isEmpty ? [] : FixProof(targets, lint: lint).proved(safe[...])
+    return safe.isEmpty ? [] : FixProof(of: safe, in: targets, lint: lint).findSafeFixes()
   }
 
   /// Applies the proved fixes of the findings that `wanted` gives, until nothing changes.

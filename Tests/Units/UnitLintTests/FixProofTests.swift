@@ -11,10 +11,7 @@ import UnitGraphs
       LintFixes.settle(target) { UnitLint.run($0, stock: .standard.amongOthers) }
     }
     let once = run(LintTarget(LintHarness.entries(text)))
-    let texts = once.target.entries.map { entry in
-      if case .file(let bytes) = entry.content { String(decoding: bytes, as: UTF8.self) } else { "" }
-    }
-    return (texts, run(once.target).count)
+    return (Self.texts(of: once.target), run(once.target).count)
   }
 
   private static let run = "[Service]\nExecStart=/bin/sleep 100\n[Install]\nWantedBy=multi-user.target\n"
@@ -102,6 +99,62 @@ import UnitGraphs
     }
     #expect(isProved(text + "\n"))
     #expect(!isProved(text.replacing(old, with: new)))
+  }
+
+  /// Of each service's three fixes, one is safe, one would override a line, and one would bring a warning.
+  @Test func `more units with unsafe fixes need no more trials`() {
+    func countTrials(units: Int) -> Int {
+      let lines = "[Service]\nnice=5\nUMask=0077\numask=0022\nExecStart=/sbin/sshd -D\ntype=forking\n"
+      let target = LintTarget(LintHarness.entries((0..<units).map { "# s\($0).service\n\(lines)" }.joined()))
+      let findings = UnitLint.run(target, stock: .standard.amongOthers).sorted
+      #expect(findings.count { $0.fix?.applicability == .safe } == 3 * units)
+      var trials = 0
+      let proved = LintFixes.proved(findings, in: [target]) { targets in
+        trials += 1
+        return UnitLint.run(targets[0], stock: .standard.amongOthers)
+      }
+      #expect(proved.map { $0.fix?.edits.map(\.text) } == Array(repeating: ["Nice"], count: units))
+      return trials
+    }
+    #expect(countTrials(units: 60) == countTrials(units: 2))
+  }
+
+  /// The fix of the harmful word brings an error in the file of the last word, whose own fix is safe.
+  @Test(arguments: [["bad", "good"], ["good", "bad", "good", "good"], ["good", "good", "bad", "good"]])
+  func `a fix is not blamed for the harm that another does in its file`(words: [String]) {
+    let rule = Rule("XX001", "test", finds: "", why: "", example: "", instead: "")
+    let entries = words.enumerated().map { index, word in
+      UnitFolderEntry(
+        path: "s\(index).service", content: .file(Array(word.utf8)), source: SourceID(index: UInt32(index)))
+    }
+    let settled = LintFixes.settle(LintTarget(entries)) { target in
+      var report = Report()
+      for (entry, word) in zip(target.entries, Self.texts(of: target)) {
+        let span = Span(source: entry.source, start: 0, end: word.utf8.count)
+        if word == "BAD" {
+          report.add(
+            Diagnostic(rule, "broken", at: Span(source: entries[words.count - 1].source, start: 0, end: 1)))
+        } else if word != "GOOD" {
+          report.add(Diagnostic(rule, word, at: span, fix: Fix(.safe, [.init(span, word.uppercased())])))
+        }
+      }
+      return report
+    }
+    #expect(Self.texts(of: settled.target) == words.map { $0 == "good" ? "GOOD" : $0 })
+  }
+
+  @Test func `an unsafe fix of a shared drop-in does not hold back the fixes of its units`() {
+    let unit = "[Service]\nExecStart=/bin/a\nUMask=0077\nnice=5\n"
+    let dropIn = "[Service]\numask=0022\n"
+    let settled = settle("# a-1.service\n\(unit)# a-2.service\n\(unit)# a-.service.d/mask.conf\n\(dropIn)")
+    let fixed = unit.replacing("nice", with: "Nice")
+    #expect(settled.texts == [fixed, fixed, dropIn])
+  }
+
+  private static func texts(of target: LintTarget) -> [String] {
+    target.entries.map { entry in
+      if case .file(let bytes) = entry.content { String(decoding: bytes, as: UTF8.self) } else { "" }
+    }
   }
 
   /// A fix is tried with the units that it makes: here one brings an error, and one leaves its finding.
