@@ -10,6 +10,12 @@ public enum ValueReading {
     }
   }
 
+  /// Returns whether a word names the local host. systemd accepts any case, and a final dot.
+  public static func isLocalHostName(_ word: some StringProtocol) -> Bool {
+    let name = "." + (word.hasSuffix(".") ? word.dropLast() : word[...]).lowercased()
+    return name.hasSuffix(".localhost") || name.hasSuffix(".localhost.localdomain")
+  }
+
   /// A time span in seconds (systemd.time(7), "PARSING TIME SPANS"): `90`, `1min 30s`, `1.5h`,
   /// `infinity`. A number without a unit counts `unit` seconds. `nil` when it is none.
   public static func seconds(_ text: String, unit: Double = 1) -> Double? {

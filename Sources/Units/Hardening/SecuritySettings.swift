@@ -220,7 +220,7 @@ struct SecuritySettings {
   }
 
   private static func isLoopback(_ text: String) -> Bool {
-    if text == "localhost" { return true }
+    if ValueReading.isLocalHostName(text) { return true }
     let address = text.split(separator: "/").first.flatMap { IPAddress(String($0)) }
     return address == IPAddress("::1") || address?.masked(to: 8) == IPAddress("127.0.0.0")
   }

@@ -54,6 +54,16 @@ import Testing
     }
   }
 
+  @Test func everyNameOfTheLocalHostScoresWhatSystemdSays() throws {
+    let names = [
+      "localhost", "Localhost", "localhost.", "localhost.localdomain", "a.localhost", "link-local",
+    ]
+    let units = names.enumerated().map { index, name in
+      unit("name-\(index)", [("IPAddressDeny", "any"), ("IPAddressAllow", name)])
+    }
+    #expect(try SecurityTool.verdicts(on: units) == units.map(ours))
+  }
+
   private func ours(_ unit: UnitFile) -> SecurityTool.Verdict {
     let report = Exposure.score(of: unit)
     return SecurityTool.Verdict(

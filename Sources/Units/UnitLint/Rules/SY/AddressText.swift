@@ -1,8 +1,12 @@
+import SystemdUnits
+
 /// IP addresses as inet_pton(3) reads them.
 public enum AddressText {
   /// A word of IPAddressAllow= (systemd.resource-control(5)).
   static func isPrefix(_ word: Substring) -> Bool {
-    if ["any", "link-local", "multicast"].contains(word) || isLocalHostName(word) { return true }
+    if ["any", "link-local", "multicast"].contains(word) || ValueReading.isLocalHostName(word) {
+      return true
+    }
     let parts: [Substring] = word.split(separator: "/", omittingEmptySubsequences: false)
     guard parts.count <= 2, let bits = bits(of: parts[0]) else { return false }
     return parts.dropFirst().allSatisfy { UInt8($0).map { Int($0) <= bits } == true }
@@ -10,12 +14,6 @@ public enum AddressText {
 
   /// 32 or 128; `nil` for what is not an address.
   public static func bits(of text: Substring) -> Int? { isIPv4(text) ? 32 : isIPv6(text) ? 128 : nil }
-
-  /// systemd accepts every name of the local host, in any case and with or without a final dot.
-  private static func isLocalHostName(_ word: Substring) -> Bool {
-    let name = "." + (word.hasSuffix(".") ? word.dropLast() : word).lowercased()
-    return name.hasSuffix(".localhost") || name.hasSuffix(".localhost.localdomain")
-  }
 
   private static func isIPv4(_ text: Substring) -> Bool {
     let parts: [Substring] = text.split(separator: ".", omittingEmptySubsequences: false)
