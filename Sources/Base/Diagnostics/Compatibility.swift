@@ -73,6 +73,7 @@ extension Compatibility {
     case stateOnLateMounts
     case restrictedSSHOnNixOS
     case misplacedStartLimits
+    case invalidPercentages
   }
 
   /// A row of the table that `imagegen explain fleet.imagegen` prints.
@@ -322,6 +323,12 @@ extension Compatibility.Change {
       .init(
         since: "0.6.0",
         situation: "A unit has a start limit in a section other than [Unit] or [Service] (SY003)",
+        before: "warning",
+        after: "error")
+    case .invalidPercentages:
+      .init(
+        since: "0.6.0",
+        situation: "A unit's limit is a percentage that systemd ignores, such as `MemoryMax=150%` (SY013)",
         before: "warning",
         after: "error")
     }

@@ -53,13 +53,24 @@ enum InvalidValue {
     default:
       if let finding = choice(kind, item) { return finding }
       guard let read = item.expandsSpecifiers ? Specifiers.sample(of: value) : value else { return nil }
+      let isAcceptedPercentage = Percentage.isAccepted(read, by: name)
+      if isAcceptedPercentage == true { return nil }
       let wanted: String? =
         ValueGrammar.expectation(kind, name, read) ?? NamedValues.expectation(kind, name, read)
         ?? CompoundValues.expectation(name, read)
-      guard let wanted else { return unlikeSamples(kind, item) }
+      guard let wanted else {
+        return unlikeSamples(kind, item) ?? (isAcceptedPercentage == false ? reportPercentage(in: item) : nil)
+      }
       let finding = item.atValue(rule, "\(name)= does not accept '\(value)'", help: "write \(wanted)")
       return item.context.settings.new(finding, if: value.utf8.dropLast().contains(UInt8(ascii: "%")))
     }
+  }
+
+  private static func reportPercentage(in item: SettingCase) -> Diagnostic {
+    let finding = item.atValue(
+      rule, "\(item.setting.name)= does not accept '\(item.setting.value)'",
+      help: "write \(Percentage.expectation(for: item.setting.name))")
+    return item.context.settings.new(finding, since: .invalidPercentages)
   }
 
   /// The first version, from the one that the unit is for, in which the value is one of the directive's choices.
