@@ -4,6 +4,7 @@ import os
 import re
 from pathlib import Path
 
+from agreement import Systemd, errors, refused_quadlets
 from linter import CONTAINER, LintCase
 from quadlet import LEAST, Generator
 
@@ -54,6 +55,16 @@ class Quadlets(LintCase):
         print(f"figure: {name} {len(files)}\nfigure: {name}-refused {len(refused)}")
         self.assertGreater(min(len(refused), len(files) - len(refused)), 30)
         self.assertEqual([(files[file], errors.get(file), refused.get(file)) for file in errors.keys() ^ refused.keys()], [])
+
+    def test_a_line_for_systemd_is_an_error_only_if_it_reaches_systemd(self):
+        lines = ['Type="notify"', "Type=notify", 'Type="oneshot"', 'NotifyAccess="all"', "Type=oneshot\nNotifyAccess=al",
+                 "Restart=allways", 'KillMode="mixed"', 'RemainAfterExit="yes"']
+        cases = [(kind, f"{text}[Service]\n{line}\n") for kind, text in LEAST.items() for line in lines]
+        files = {f"s{number}x.{kind}": text for number, (kind, text) in enumerate(cases)}
+        refused = refused_quadlets(Systemd(), self.generator, files)
+        reported = errors(Systemd(), "containers/systemd", files, {})
+        self.assertGreater(min(len(refused), len(files) - len(refused)), 10)
+        self.assertEqual({name: refused.get(name) or reported[name] for name in refused.keys() ^ reported.keys()}, {})
 
     def test_errors_are_what_the_generator_refuses(self):
         self.compare("quadlets", [(kind, text) for kind, texts in CASES.items() for text in texts])

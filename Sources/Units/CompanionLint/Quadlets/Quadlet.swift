@@ -76,6 +76,18 @@ struct Quadlet {
     return UnitName(stem.hasSuffix("@") ? "\(stem.dropLast())\(ending)@.service" : "\(stem)\(ending).service")
   }
 
+  /// The settings in [Service] that the generator replaces with its own, so that systemd never reads them.
+  var replacedSettings: [Setting] {
+    let keys =
+      switch type {
+      case .container, .kube:
+        last("Type", in: "Service")?.unquoted ?? "notify" == "notify" ? ["Type", "NotifyAccess"] : []
+      case .pod: ["Type", "Restart", "PIDFile"]
+      case .artifact, .build, .image, .network, .volume: [String]()
+      }
+    return keys.compactMap { last($0, in: "Service") }
+  }
+
   /// The settings with a `%` that the generator copies into the command.
   var copiedSpecifiers: [Setting] {
     let uses: [String: QuadletCatalogue.Use] = QuadletCatalogue.keys[type.section] ?? [:]

@@ -43,7 +43,8 @@ struct QuadletServices: Sendable {
       let references: [Quadlet.Reference] = quadlet.references
       for part in quadlet.parts {
         files[part.source] = part
-        var text: [UInt8] = Self.linesForSystemd(of: part, without: references)
+        var text: [UInt8] = Self.linesForSystemd(
+          of: part, without: references, replacing: quadlet.replacedSettings)
         if !part.isDropIn { add(to: &text, quadlet, references, members: members[part.name] ?? [], set) }
         var entry = UnitFolderEntry(
           path: name.description + (part.isDropIn ? ".d/" + part.path.name : ""), content: .file(text),
@@ -76,7 +77,9 @@ struct QuadletServices: Sendable {
   }
 
   /// Everything else is blank, comments too: `HostCompanions` applies those.
-  private static func linesForSystemd(of file: CompanionFile, without references: [Quadlet.Reference])
+  private static func linesForSystemd(
+    of file: CompanionFile, without references: [Quadlet.Reference], replacing replaced: [Setting]
+  )
     -> [UInt8]
   {
     var text: [UInt8] = file.text.bytes
@@ -108,6 +111,9 @@ struct QuadletServices: Sendable {
     for line in named.map(\.setting.line) where text[line.valueRange].allSatisfy({ $0 <= 0x20 || $0 == 0x5c })
     {
       blank(line.keyRange.lowerBound..<line.valueRange.upperBound)
+    }
+    for setting in replaced where setting.file.source == file.source {
+      blank(setting.line.keyRange.lowerBound..<setting.line.valueRange.upperBound)
     }
     return text
   }
@@ -151,7 +157,10 @@ struct QuadletServices: Sendable {
       case .build: ["Type": "oneshot"]
       case .artifact, .image, .network, .volume: ["Type": "oneshot", "RemainAfterExit": "yes"]
       }
-    for (key, value) in defaults where quadlet.last(key, in: "Service") == nil { add("\(key)=\(value)") }
+    let replacedKeys = quadlet.replacedSettings.map(\.key)
+    for (key, value) in defaults where quadlet.last(key, in: "Service") == nil || replacedKeys.contains(key) {
+      add("\(key)=\(value)")
+    }
     additions[quadlet.file.source] = added
   }
 
