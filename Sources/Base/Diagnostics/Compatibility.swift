@@ -73,7 +73,7 @@ extension Compatibility {
     case stateOnLateMounts
     case restrictedSSHOnNixOS
     case misplacedStartLimits
-    case invalidPercentages
+    case stricterValueChecks
   }
 
   /// A row of the table that `imagegen explain fleet.imagegen` prints.
@@ -325,10 +325,11 @@ extension Compatibility.Change {
         situation: "A unit has a start limit in a section other than [Unit] or [Service] (SY003)",
         before: "warning",
         after: "error")
-    case .invalidPercentages:
+    case .stricterValueChecks:
       .init(
         since: "0.6.0",
-        situation: "A unit's limit is a percentage that systemd ignores, such as `MemoryMax=150%` (SY013)",
+        situation:
+          "systemd ignores a percentage, an ACL, an interface name, a MAC address or a stray quote that 0.5.0 accepted",
         before: "warning",
         after: "error")
     }

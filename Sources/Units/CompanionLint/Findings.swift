@@ -48,15 +48,16 @@ struct Findings {
   /// - Parameters:
   ///   - meant: What the text at `span` was probably meant to be.
   ///   - isNew: Whether earlier versions passed this, although they had the rule.
+  ///   - change: The change that began to report it, if it is new.
   mutating func add(
     _ rule: Rule, _ message: String, at span: Span, help: String, meant: String? = nil, related: [Label] = [],
-    unit: String? = nil, isNew: Bool = false
+    unit: String? = nil, isNew: Bool = false, since change: Compatibility.Change = .stricterLintRules
   ) {
     guard settings.isReported(rule.code) else { return }
     let finding: Diagnostic = Diagnostic(
       rule, message, at: span, related: related, help: meant.map { "did you mean \($0)?" } ?? help,
       fix: meant.map { Fix(.unsafe, [Fix.Edit(span, $0)]) }, unit: unit)
-    all.append(settings.weighed(settings.new(finding, if: isNew), of: rule))
+    all.append(settings.weighed(settings.new(finding, if: isNew, since: change), of: rule))
   }
 
   /// Reports what came with a later systemd than the files are for.

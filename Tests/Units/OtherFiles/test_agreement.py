@@ -1,7 +1,7 @@
 """A sample of what Tests/Interop/lint-agreement compares, with the systemd of this machine."""
 import unittest
 
-from agreement import Systemd, compare, errors, refused_units
+from agreement import Systemd, compare, errors, refused_columns, refused_networks, refused_units
 
 
 class Agreement(unittest.TestCase):
@@ -30,3 +30,36 @@ class Agreement(unittest.TestCase):
         refused = refused_units(Systemd(), files)
         self.assertEqual(len(refused), 6)
         self.assertCountEqual(errors(Systemd(), "systemd/system", files, {}), refused)
+
+    def test_the_linter_accepts_the_same_names_quotes_and_addresses_as_networkd(self):
+        names = ["default", "all", ".", "..", "Default", "all0"]
+        match = "[Match]\nMACAddress=02:00:00:00:00:01\n"
+        values = {
+            ("network", "[Match]\nName="): [*names, "!all", "eth0 default", 'a "b'],
+            ("link", "[Match]\nOriginalName="): names,
+            ("link", match + "[Link]\nName="): names,
+            ("link", match + "[Link]\nAlternativeName="): names,
+            ("netdev", "[NetDev]\nKind=dummy\nName="): names,
+            ("network", match + "[RoutingPolicyRule]\nTable=1\nIncomingInterface="): names,
+            ("network", match + "[Network]\nDescription="): [*names, "it's"],
+            ("network", match + "[Route]\nGateway=192.0.2.1\nTable="): ["default"],
+            ("network", "[Match]\nType="): ['ether"', '"ether', 'a "b', "e'r", '"a" b', "\"it's\""],
+            ("link", "[Match]\nDriver="): ['e1000e"', '"e1000e"'],
+            ("network", "[Match]\nMACAddress="): ["52:54:00:12:3:456", "fe80::1", "1:2:3:4:5:6:7:800", "1::3:4:5:600"],
+            ("network", match + "[Link]\nMACAddress="): ["52:54:00:12:3:456", "52:54:00:12:3:056", "2:4:0:12:3:4"],
+        }
+        cases = [(suffix, f"{start}{value}\n") for (suffix, start), choices in values.items() for value in choices]
+        files = {f"s{number}x.{suffix}": text for number, (suffix, text) in enumerate(cases)}
+        refused = refused_networks(Systemd(), files)
+        self.assertGreater(min(len(refused), len(files) - len(refused)), 20)
+        self.assertCountEqual(errors(Systemd(), "systemd/network", files, {}), refused)
+
+    def test_the_linter_accepts_the_same_access_control_lists_as_tmpfiles(self):
+        valid = ["group:adm:r-x", "g:adm:xwr", "g:4:r", "d:g:adm:rwx", "default:user::rwx", "u::--", "m::rx", "m:rx", "other::-",
+                 "g:adm:r,u:root:w", "g:adm:r, u:root:w", "g:adm:r,", "g :adm:r", "g:adm:r # note"]
+        invalid = ["adm", "adm:r", "Group:adm:r", "gr:adm:r", "u:root:6", "u:root:", "u:root", "mask:adm:r", "g:adm:rr", "g:adm:r--x",
+                   "g:adm:R", "g:adm:r:x", "d:d:g:adm:r", '"g:adm:r"', "g:adm: r", "g:adm:r x", "- g:adm:r", "# g:adm:r"]
+        files = {f"s{number}x.conf": f"a+ /var/log/a - - - - {text}\n" for number, text in enumerate(invalid + valid)}
+        refused = refused_columns(Systemd(), files, "systemd-tmpfiles", ["--boot", "--clean"])
+        self.assertEqual(len(refused), len(invalid))
+        self.assertCountEqual(errors(Systemd(), "tmpfiles.d", files, {}), refused)

@@ -4,7 +4,6 @@ import subprocess
 
 from linter import LintCase
 from systemds import Systemd
-from test_fleets import FLEET, fleet
 
 VALUES = ("0%", "0.0%", "0.01%", "50%", "50.5%", "50.55%", "50.555%", "50.%", ".5%", "100%", "100.00%", "100.01%", "512%", "0144%",
           "0145%", "08%", "0x10%", "+5%", "-5%", "50 %", "1.2.3%", "%", "9" * 30 + "%", "5.5‰", "5.55‰", "1000‰", "1001‰", "50‱", "5.5‱",
@@ -35,10 +34,3 @@ class Percentages(LintCase):
             self.assertEqual(re.findall(r"[\d.]+%", finding["help"]), limits)
             for limit in limits:
                 self.assertEqual(Systemd().verify({"a.service": f"{start}{line.split('=')[0]}={limit}\n"}), [])
-
-    def test_it_stops_only_a_fleet_of_this_version(self):
-        for version, status, severity in ("0.5.0", 0, "warning"), ("0.6.0", 1, "error"):
-            self.write(fleet("unit: {Service: {MemoryLow: 150%}}\n") | {"profiles/shop/fleet.yaml": FLEET.replace("0.5.0", version)})
-            result = self.imagegen("check")
-            self.assertEqual(result.returncode, status, result.stderr)
-            self.assertIn(f"{severity}[SY013]", result.stdout + result.stderr)

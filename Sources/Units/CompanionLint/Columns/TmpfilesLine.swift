@@ -150,6 +150,13 @@ extension Findings {
       }
     } else if let (expected, help) = Self.lack(in: text, of: type) {
       invalid(argument, expected, help: help)
+    } else if "aA".contains(type), !AccessControlList.isWellFormed(text) {
+      // Earlier versions asked only for a colon.
+      add(
+        TmpfilesRules.invalidColumn, "\(text.quoted) is not an access control list", at: argument.span,
+        help: text.hasPrefix("#")
+          ? "move the comment to a line of its own" : "write it as for setfacl(1): group:adm:r-x",
+        isNew: text.contains(":"), since: .stricterValueChecks)
     } else if "fFwLCtT".contains(type) {
       checkSpecifiers(
         in: argument, TmpfilesLine.specifiers, TmpfilesRules.invalidColumn, TmpfilesRules.versions)
@@ -169,9 +176,6 @@ extension Findings {
       let areKnown: Bool = flags.allSatisfy("aAcCdDeijPsStTu".contains) && (!flags.isEmpty || text == "=")
       return areKnown ? nil : ("a list of file attributes", "write letters of chattr(1), as in +C")
     case "t", "T": return text.contains("=") ? nil : ("an extended attribute", "write NAME=VALUE")
-    case "a", "A":
-      return text.contains(":")
-        ? nil : ("an access control list", "write it as for setfacl(1): group:adm:r-x")
     case "f", "F", "w", "L":
       let isReadable: Bool = UnitWords.split(String(text.map { "\"'".contains($0) ? "n" : $0 }), .command)
         .problems.isEmpty

@@ -83,7 +83,8 @@ extension Findings {
     {
       checkIgnored(setting, since: last.since)
     }
-    guard let flaw = grammar.flaw(in: value), !isOpen(value, in: setting.file) else { return }
+    guard let flaw = grammar.flaw(in: value) else { return checkForMistake(in: setting, grammar: grammar) }
+    guard !isOpen(value, in: setting.file) else { return }
     let part: Substring = flaw.part
     let span: Span = setting.span(of: part, in: value)
     // A private key does not belong into a log.
@@ -105,6 +106,16 @@ extension Findings {
           to: String(part),
           in: grammar.words + (grammar.shapes.contains(.boolean) ? ["yes", "true", "false"] : [])),
       isNew: flaw.isNew)
+  }
+
+  private mutating func checkForMistake(in setting: Setting, grammar: SampledGrammar) {
+    guard let mistake = NetworkValueMistake.find(in: setting.value, grammar: grammar),
+      !isOpen(setting.value, in: setting.file)
+    else { return }
+    add(
+      NetworkRules.invalidValue, "\(setting.key)= does not take \(mistake.part.quoted)",
+      at: setting.span(of: mistake.part, in: setting.value), help: mistake.help, isNew: true,
+      since: .stricterValueChecks)
   }
 
   /// - Parameter since: The later version that ignores the key; `nil` if the file's own does.

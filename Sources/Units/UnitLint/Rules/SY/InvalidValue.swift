@@ -70,7 +70,7 @@ enum InvalidValue {
     let finding = item.atValue(
       rule, "\(item.setting.name)= does not accept '\(item.setting.value)'",
       help: "write \(Percentage.expectation(for: item.setting.name))")
-    return item.context.settings.new(finding, since: .invalidPercentages)
+    return item.context.settings.new(finding, since: .stricterValueChecks)
   }
 
   /// The first version, from the one that the unit is for, in which the value is one of the directive's choices.
