@@ -329,7 +329,7 @@ extension Compatibility.Change {
       .init(
         since: "0.6.0",
         situation:
-          "systemd ignores a percentage, an ACL, an interface name, a MAC address or a stray quote that 0.5.0 accepted",
+          "systemd ignores a percentage, an address, an ACL, an interface name or a stray quote that 0.5.0 accepted",
         before: "warning",
         after: "error")
     }

@@ -2,6 +2,7 @@
 import unittest
 
 from agreement import Systemd, compare, errors, refused_columns, refused_networks, refused_units
+from valid_files import UNIT_HELPERS
 
 
 class Agreement(unittest.TestCase):
@@ -63,3 +64,21 @@ class Agreement(unittest.TestCase):
         refused = refused_columns(Systemd(), files, "systemd-tmpfiles", ["--boot", "--clean"])
         self.assertEqual(len(refused), len(invalid))
         self.assertCountEqual(errors(Systemd(), "tmpfiles.d", files, {}), refused)
+
+    def test_the_linter_accepts_the_same_socket_addresses_as_systemd(self):
+        valid = ["127.0.0.1:80", "0.0.0.0:80", "[::]:80", "[::1]:80", "[::ffff:192.0.2.1]:80", "[fe80::1]:80%%lo", "192.0.2.1:80%%lo"]
+        invalid = ["127..0.1:80", "192.0.2.300:80", "127.00.0.1:80", "[:1]:80", "[192.0.2.1]:80", "[]:80", "127.0.0.1:80%%", "[::1]:80%"]
+        files = {f"s{number}x.socket": f"[Socket]\nService=helper.service\nListenStream=/run/{number}\nListenStream={address}\n"
+                 for number, address in enumerate(invalid + valid)}
+        refused = refused_units(Systemd(), files)
+        self.assertEqual(len(refused), len(invalid))
+        self.assertCountEqual(errors(Systemd(), "systemd/system", files, UNIT_HELPERS), refused)
+
+    def test_only_the_options_of_a_temporary_file_system_have_no_specifiers(self):
+        valid = ["TemporaryFileSystem=/var:ro%F", "TemporaryFileSystem=/a /b:size=10%,x%F"]
+        invalid = ["TemporaryFileSystem=/var%F:ro", "TemporaryFileSystem=/a:ro /b%F", "ExtensionImages=/a.raw:ro%F",
+                   "MountImages=/a.raw:/b:root:ro%F"]
+        files = {f"s{number}x.service": f"[Service]\nExecStart=/bin/true\n{line}\n" for number, line in enumerate(invalid + valid)}
+        refused = refused_units(Systemd(), files)
+        self.assertEqual(len(refused), len(invalid))
+        self.assertCountEqual(errors(Systemd(), "systemd/system", files, {}), refused)

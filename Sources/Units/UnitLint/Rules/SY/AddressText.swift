@@ -12,6 +12,15 @@ public enum AddressText {
     return parts.dropFirst().allSatisfy { UInt8($0).map { Int($0) <= bits } == true }
   }
 
+  /// Returns whether a socket's `ADDRESS:PORT` or `[ADDRESS]:PORT` has an invalid address, or a `%` without an interface.
+  static func isInvalidEndpoint(_ text: String) -> Bool {
+    guard let colon = text.lastIndex(of: ":"), let first = text.first, first == "[" || first.isNumber else {
+      return false
+    }
+    let host = text[..<colon]
+    return text.hasSuffix("%") || !(first == "[" ? isIPv6(host.dropFirst().dropLast()) : isIPv4(host))
+  }
+
   /// 32 or 128; `nil` for what is not an address.
   public static func bits(of text: Substring) -> Int? { isIPv4(text) ? 32 : isIPv6(text) ? 128 : nil }
 

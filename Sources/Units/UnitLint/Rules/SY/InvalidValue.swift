@@ -53,23 +53,29 @@ enum InvalidValue {
     default:
       if let finding = choice(kind, item) { return finding }
       guard let read = item.expandsSpecifiers ? Specifiers.sample(of: value) : value else { return nil }
-      let isAcceptedPercentage = Percentage.isAccepted(read, by: name)
-      if isAcceptedPercentage == true { return nil }
+      if Percentage.isAccepted(read, by: name) == true { return nil }
       let wanted: String? =
         ValueGrammar.expectation(kind, name, read) ?? NamedValues.expectation(kind, name, read)
         ?? CompoundValues.expectation(name, read)
-      guard let wanted else {
-        return unlikeSamples(kind, item) ?? (isAcceptedPercentage == false ? reportPercentage(in: item) : nil)
-      }
+      guard let wanted else { return unlikeSamples(kind, item) ?? checkStrictly(read, of: item) }
       let finding = item.atValue(rule, "\(name)= does not accept '\(value)'", help: "write \(wanted)")
       return item.context.settings.new(finding, if: value.utf8.dropLast().contains(UInt8(ascii: "%")))
     }
   }
 
-  private static func reportPercentage(in item: SettingCase) -> Diagnostic {
+  /// Finds the mistakes that are only warnings in older fleets, given the value with its specifiers expanded.
+  private static func checkStrictly(_ expanded: String, of item: SettingCase) -> Diagnostic? {
+    let name = item.setting.name
+    let expectation: String
+    if Percentage.isAccepted(expanded, by: name) == false {
+      expectation = Percentage.expectation(for: name)
+    } else if name == "ListenStream" || name == "ListenDatagram", AddressText.isInvalidEndpoint(expanded) {
+      expectation = "an IP address and a port, such as 192.0.2.1:80 or [2001:db8::1]:80"
+    } else {
+      return nil
+    }
     let finding = item.atValue(
-      rule, "\(item.setting.name)= does not accept '\(item.setting.value)'",
-      help: "write \(Percentage.expectation(for: item.setting.name))")
+      rule, "\(name)= does not accept '\(item.setting.value)'", help: "write \(expectation)")
     return item.context.settings.new(finding, since: .stricterValueChecks)
   }
 

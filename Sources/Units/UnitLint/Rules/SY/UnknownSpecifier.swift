@@ -25,6 +25,7 @@ public enum UnknownSpecifier {
         Specifiers.isKnown(bytes[$0 + 1], version: .max)
       }
       for offset in offsets(in: value, item.context.settings) {
+        if item.setting.key == .temporaryFileSystem, isInMountOptions(offset, of: bytes) { continue }
         let letter = Character(Unicode.Scalar(bytes[offset + 1]))
         // An install script may replace `%FIND_PORT`, and would leave the added % behind.
         let mayBePlaceholder =
@@ -39,6 +40,11 @@ public enum UnknownSpecifier {
         report.add(item.context.settings.new(finding, if: isNew))
       }
     })
+
+  /// Returns whether an offset is behind the colon of a word such as `/var:ro`.
+  private static func isInMountOptions(_ offset: Int, of value: [UInt8]) -> Bool {
+    value[..<offset].last { ": \t".utf8.contains($0) } == UInt8(ascii: ":")
+  }
 
   /// The offsets in a value of each `%` that systemd cannot expand.
   public static func offsets(in value: String, _ settings: LintSettings) -> [Int] {
