@@ -14,9 +14,13 @@ import Testing
     try Workplace.with { place in
       try place.require("build", "--all")
       try place.require("build", "--all", "--profiles", "profiles/examples", "--out", "out/grown")
-      let files = try place.files("out").filter { $0.hasSuffix(".nix") }
+      let written = try place.files("out")
+      let files = written.filter { $0.hasSuffix(".nix") }
+      // Only a flake with payloads needs package.nix. A debug build has no static installer to add to them.
+      let flakesWithPayloads = Set(
+        written.filter { $0.contains("/flake/payloads/") }.map { $0.split(separator: "/payloads/")[0] })
       // Each of nine nodes has six. The three flakes have themselves and the modules that their nodes use.
-      #expect(files.count { !$0.contains("/flake/services/") } == 9 * 6 + 3 + 67)
+      #expect(files.count { !$0.contains("/flake/services/") } == 9 * 6 + 3 + 64 + flakesWithPayloads.count)
       let parsed = try nix(["--parse"] + files.map { place.out + "/" + $0 })
       #expect(parsed.status == 0, "\(parsed.errors)")
     }
