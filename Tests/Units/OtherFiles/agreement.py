@@ -102,7 +102,7 @@ def refused_columns(systemd: Systemd, files: dict[str, str], program: str, optio
     said = []
     with tempfile.TemporaryDirectory() as root:
         # Without its source, a line that copies is not read to its end.
-        write(Path(root), {**ROOT, **files, **{f"usr/share/factory/etc/{name}": "" for name in files}})
+        write(Path(root), {**ROOT, **files, **{f"usr/share/factory/etc/{name}": "" for name in [*files, "passwd"]}})
         for name in files:
             done = subprocess.run([*systemd.command(f"bin/{program}"), *options, f"--root={root}", f"{root}/{name}"],
                                   capture_output=True, text=True, errors="replace", check=False)

@@ -57,7 +57,7 @@ class Agreement(unittest.TestCase):
 
     def test_the_linter_accepts_the_same_access_control_lists_as_tmpfiles(self):
         valid = ["group:adm:r-x", "g:adm:xwr", "g:4:r", "d:g:adm:rwx", "default:user::rwx", "u::--", "m::rx", "m:rx", "other::-",
-                 "g:adm:r,u:root:w", "g:adm:r, u:root:w", "g:adm:r,", "g :adm:r", "g:adm:r # note"]
+                 "g:adm:r,u:root:w", "g:adm:r, u:root:w", "g:adm:r,", "g :adm:r", "g:adm:r # note", "groupadm:r", "g adm:r", "maskr"]
         invalid = ["adm", "adm:r", "Group:adm:r", "gr:adm:r", "u:root:6", "u:root:", "u:root", "mask:adm:r", "g:adm:rr", "g:adm:r--x",
                    "g:adm:R", "g:adm:r:x", "d:d:g:adm:r", '"g:adm:r"', "g:adm: r", "g:adm:r x", "- g:adm:r", "# g:adm:r"]
         files = {f"s{number}x.conf": f"a+ /var/log/a - - - - {text}\n" for number, text in enumerate(invalid + valid)}
