@@ -1,5 +1,5 @@
-import Host
 import Encodings
+import Host
 import Requirements
 import Testing
 
@@ -10,17 +10,22 @@ import Testing
     return Outcome(try HostProgram.run([program, "--store", "dummy://"] + words))
   }
 
+  private func countFlakesWithPayloads(among files: [String]) -> Int {
+    let flakes = files.filter { $0.hasSuffix("/flake/flake.nix") }.map {
+      String($0.dropLast("flake.nix".count))
+    }
+    return flakes.count { flake in files.contains { $0.hasPrefix(flake + "payloads/") } }
+  }
+
   @Test(.requires(.nix)) func everyFileParses() throws {
     try Workplace.with { place in
       try place.require("build", "--all")
       try place.require("build", "--all", "--profiles", "profiles/examples", "--out", "out/grown")
-      let written = try place.files("out")
-      let files = written.filter { $0.hasSuffix(".nix") }
-      // Only a flake with payloads needs package.nix. A debug build has no static installer to add to them.
-      let flakesWithPayloads = Set(
-        written.filter { $0.contains("/flake/payloads/") }.map { $0.split(separator: "/payloads/")[0] })
+      let files = try place.files("out").filter { $0.hasSuffix(".nix") }
       // Each of nine nodes has six. The three flakes have themselves and the modules that their nodes use.
-      #expect(files.count { !$0.contains("/flake/services/") } == 9 * 6 + 3 + 64 + flakesWithPayloads.count)
+      // Only a flake with payloads needs package.nix, and a debug build has no static installer to add to them.
+      let expected = try 9 * 6 + 3 + 64 + countFlakesWithPayloads(among: place.files("out"))
+      #expect(files.count { !$0.contains("/flake/services/") } == expected)
       let parsed = try nix(["--parse"] + files.map { place.out + "/" + $0 })
       #expect(parsed.status == 0, "\(parsed.errors)")
     }
