@@ -152,11 +152,9 @@ extension Findings {
       invalid(argument, expected, help: help)
     } else if "aA".contains(type), !AccessControlList.isWellFormed(text) {
       // Earlier versions asked only for a colon.
-      add(
-        TmpfilesRules.invalidColumn, "\(text.quoted) is not an access control list", at: argument.span,
-        help: text.hasPrefix("#")
-          ? "move the comment to a line of its own" : "write it as for setfacl(1): group:adm:r-x",
-        isNew: text.contains(":"), since: .stricterValueChecks)
+      invalid(
+        argument, "an access control list", help: "write it as for setfacl(1): group:adm:r-x",
+        isNew: text.contains(":"))
     } else if "fFwLCtT".contains(type) {
       checkSpecifiers(
         in: argument, TmpfilesLine.specifiers, TmpfilesRules.invalidColumn, TmpfilesRules.versions)
@@ -184,9 +182,12 @@ extension Findings {
     }
   }
 
-  private mutating func invalid(_ column: ColumnLine.Column, _ expected: String, help: String) {
+  private mutating func invalid(
+    _ column: ColumnLine.Column, _ expected: String, help: String, isNew: Bool = false
+  ) {
     add(
       TmpfilesRules.invalidColumn, "\(column.text.quoted) is not \(expected)", at: column.span,
-      help: column.text.hasPrefix("#") ? "move the comment to a line of its own" : help)
+      help: column.text.hasPrefix("#") ? "move the comment to a line of its own" : help,
+      isNew: isNew, since: .stricterValueChecks)
   }
 }

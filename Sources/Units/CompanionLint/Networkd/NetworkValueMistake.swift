@@ -1,8 +1,8 @@
 internal import UnitLint
 
-/// A mistake in a value for networkd that is like none of the samples of its key.
+/// A mistake in a value for networkd that `SampledGrammar` cannot detect.
 struct NetworkValueMistake {
-  /// The kernel keeps settings for all interfaces under these names, or could not make a directory of them.
+  /// No interface can have these names, because each has a directory of its name in /proc/sys/net/ipv4/conf.
   private static let reservedInterfaceNames: Set<Substring> = ["all", "default", ".", ".."]
 
   let part: Substring

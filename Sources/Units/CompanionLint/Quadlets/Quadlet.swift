@@ -78,10 +78,10 @@ struct Quadlet {
 
   /// The settings in [Service] that the generator replaces with its own, so that systemd never reads them.
   var replacedSettings: [Setting] {
+    let serviceType = last("Type", in: "Service")?.unquoted ?? "notify"
     let keys =
       switch type {
-      case .container, .kube:
-        last("Type", in: "Service")?.unquoted ?? "notify" == "notify" ? ["Type", "NotifyAccess"] : []
+      case .container, .kube: serviceType == "notify" ? ["Type", "NotifyAccess"] : []
       case .pod: ["Type", "Restart", "PIDFile"]
       case .artifact, .build, .image, .network, .volume: [String]()
       }
