@@ -87,10 +87,10 @@ class StoredFiles(unittest.TestCase):
         self.run_line("imagegen lint pxe")
         self.run_line("imagegen publish --all --to pxe --ipxe loaders")
         self.assert_states_are_kept(nonce)
-        listed = self.run_line("imagegen publish --list --to pxe")
+        listed = self.run_line("imagegen boot list --to pxe")
         for generation in old:
             self.assertIn(generation, listed)
-        self.run_line("imagegen publish --rollback --to pxe")
+        self.run_line("imagegen boot rollback --to pxe")
         self.assert_states_are_kept(nonce)
         self.run_line("cd pxe/current && sha256sum --quiet --check SHA256SUMS")
 
@@ -197,9 +197,9 @@ class ExtendedFiles(StoredFiles):
 
     def test_the_last_rollout_is_resumed_or_taken_back(self):
         last = json.loads((self.directory / "team/out/.deploy/shop/last.json").read_text())
-        for option, member in (("--resume", "release"), ("--rollback", "former")):
+        for words, member in (("deploy shop --resume", "release"), ("rollback shop --last", "former")):
             # No node can be reached from a network namespace of its own, so the plan has only the record to go by.
-            line = f"cd team && unshare --net --map-root-user imagegen deploy shop {option} --format json"
+            line = f"cd team && unshare --net --map-root-user imagegen {words} --format json"
             plan = json.loads(self.places.programs.run(line, self.directory)[1])
             self.assertEqual({node["name"]: node["release"] for node in plan["plans"][0]["nodes"]},
                              {node["node"]: node[member] for node in last["nodes"]})
@@ -227,12 +227,12 @@ class ExtendedFiles(StoredFiles):
         self.assertEqual([finding for finding in found["diagnostics"] if finding["severity"] != "note"], [])
 
     def test_reports_of_machines_are_listed(self):
-        self.assertIn("52:54:00:00:09:09", self.run_line("imagegen publish --list --to pxe"))
+        self.assertIn("52:54:00:00:09:09", self.run_line("imagegen boot list --to pxe"))
 
     def test_a_boot_test_stays_with_its_files(self):
         proofs = self.files("proved/current/proof")
         self.assertTrue(proofs)
-        self.run_line("imagegen publish --installed node01 --to proved && imagegen publish --disarm node01 --to proved")
+        self.run_line("imagegen boot installed node01 --to proved && imagegen boot disarm node01 --to proved")
         self.assertEqual(self.files("proved/current/proof"), proofs)
 
     def test_a_marked_disk_keeps_its_owner_and_earlier_orders(self):
@@ -638,6 +638,145 @@ class VaultAndNixOSFiles(RackAndBackupFiles):
         self.run_line("cd nixos && imagegen build node01 --boot-image --kernel ../image/bzImage --modules ../rack/modules")
         self.assertCountEqual(self.files(image), ["bzImage", "initrd", "node.cpio"])
         self.assertLessEqual(members, set(self.run_line(list_overlay).splitlines()))
+
+
+class MeshAndSiteFiles(VaultAndNixOSFiles):
+    """The same from 1f426925, and what make-mesh and make-sites made."""
+
+    version = "1f426925"
+    debian_bundle = "mesh/out/mesh/kv1/bundle/kv1-0.1.0.tar"
+    nixos_bundle = "mesh/out/mesh/edge/bundle/edge-0.1.0.tar"
+
+    def requirements(self, bundle):
+        manifest = json.loads(self.run_line(f"tar -xOf {bundle} manifest.json"))
+        self.assertEqual(manifest["format"], "imagegen.bundle/5")
+        return manifest["requires"]
+
+    def annex(self, words):
+        return self.run_line(f"cd annex && imagegen {words}")
+
+    def plan(self, root):
+        return json.loads(self.text(f"annex/{root}/current/manifest.json"))["plan"]
+
+    def write_generation(self, root, words):
+        """Runs a command that has to make a new generation from the stored one."""
+        current = self.directory / f"annex/{root}/current"
+        generation = current.readlink()
+        self.annex(f"{words} --to {root}")
+        self.assertNotEqual(current.readlink(), generation)
+
+    # Bundles and nodes
+
+    def test_a_bundle_with_named_groups_and_a_range_of_unmanaged_ports_installs(self):
+        requirements = self.requirements(self.debian_bundle)
+        self.assertEqual([(peer["group"], peer["port"]) for peer in requirements["peers"]], [("kv", 2380), ("kv", 2381)])
+        self.assertEqual([(port["port"], port["last"], port["unmanaged"]) for port in requirements["ports"] if "last" in port],
+                         [(30000, 30100, True)])
+        # The installer encodes what it has read again, and refuses a manifest of which it has lost a member.
+        self.install(f"install {self.debian_bundle} --secrets mesh/out/mesh/kv1/extra-files --no-start --start-empty", "mesh-roots/new")
+        for root in "mesh-roots/new", "mesh-roots/installed":
+            self.assertEqual(self.active(root), "0.1.0")
+            self.install("attest", root)
+            self.assertFalse(json.loads(self.install(f"plan {self.debian_bundle} --json", root))["changed"])
+
+    def test_a_nixos_bundle_asks_for_its_host_name_programs_and_units(self):
+        def refusals():
+            line = f"imagegen-install check {self.nixos_bundle} --root mesh-roots/nixos"
+            return re.findall(r"refused\[\w+\]: (.*)", self.places.programs.run(line, self.directory)[2])
+
+        nixos = self.requirements(self.nixos_bundle)["nixos"]
+        self.assertEqual((nixos["hostname"], nixos["programs"]), ("gateway", ["/bin/sh"]))
+        self.assertIn("notes.service", nixos["generated_units"])
+        self.assertCountEqual([refusal.split(":")[0] for refusal in refusals()], ["/bin/sh", *nixos["generated_units"]])
+        (self.directory / "mesh-roots/nixos/etc/hostname").write_text("edge\n")
+        self.assertRegex(refusals()[0], "is for node 'edge'")
+
+    def test_the_secrets_that_first_boot_json_lists_stay_out_of_the_log(self):
+        token = self.text("mesh-roots/nixos/etc/nixos/secrets/token").strip()
+        line = f"imagegen-install verify {token}.tar --root mesh-roots/nixos"
+        self.assertIn("[secret].tar", self.places.programs.run(line, self.directory)[2])
+        (self.directory / "mesh-roots/nixos/etc/imagegen/first-boot.json").unlink()
+        self.assertIn(token, self.places.programs.run(line, self.directory)[2])
+
+    # NixOS
+
+    def test_a_hold_and_an_unfinished_restore_outlast_an_activation(self):
+        script = "activate_hold; describe_hold; describe_data postgresql.service mysql.service"
+        self.assertCountEqual(self.run_line(f"'{HERE}/with-nixos-scripts' '{script}'").splitlines(),
+                              ["nixos.hold yes", "nixos.held backup-save", "nixos.held notes", "present postgresql.service",
+                               "missing mysql.service", "restoring /var/lib/notes"])
+
+    def test_a_build_of_another_node_keeps_the_installer_and_the_modules_of_a_nixos_node(self):
+        flake = "mesh/out/mesh/flake"
+        node = self.files(f"{flake}/nodes/edge")
+        self.assertIn("installer.nix", node)
+        # A second NixOS node makes the build write the flake again.
+        (self.directory / "mesh/profiles/mesh/nodes/spare.yaml").write_text(json.dumps({
+            "node": "spare", "target": {"nixos": "25.11", "distribution": None, "version": None},
+            "mac": "52:54:00:00:02:05", "addresses": {"lan": "192.0.2.25"},
+            "access": {"authorized-keys": [self.text("keys/laptop.pub").strip()]},
+            "disk": {"layout": "single-ext4", "device": "/dev/vda", "size": "20GiB", "volumes": {"root": "rest"}}}))
+        self.run_line("cd mesh && imagegen build spare")
+        self.assertEqual(self.files(f"{flake}/nodes/edge"), node)
+        self.assertIn("configuration.nix", self.files(f"{flake}/nodes/spare"))
+        imported = set(re.findall(r"modules/(\S+)", node["modules.nix"][1].decode()))
+        self.assertIn("restore-hold.nix", imported)
+        self.assertLessEqual({*imported, "node-installers.nix"}, set(self.files(f"{flake}/modules")))
+
+    # Backups
+
+    def test_a_restore_takes_a_partial_snapshot_that_is_consistent(self):
+        self.run_line("mkdir -p mesh-backup/lib/kv mesh-backup/lib/notes && cd mesh && rm -r out && imagegen build kv1")
+        output = self.run_line(f"'{HERE}/with-backup-script' restore /var/lib/kv /var/lib/notes")
+        self.assertRegex(output, "restored snapshot .*partial consistent")
+        self.assertEqual({path: content for path, (_, content) in self.files("mesh-backup/lib").items() if "restic" not in path},
+                         {"notes/note": b"first\n"})
+
+    # PXE directories
+
+    def test_a_new_generation_keeps_the_settings_of_a_site_and_its_machines(self):
+        def site_files():
+            return [self.text(f"annex/site/current/dhcp/{name}") for name in ("site-dnsmasq.conf", "site-kea.json")]
+
+        before, files = self.plan("site"), site_files()
+        self.assertEqual((before["dhcp"], before["httpPort"], before["formerPorts"]), ("external", 8080, [{"port": 80, "machine": "annex/a1"}]))
+        self.write_generation("site", "boot installed a3")
+        after = self.plan("site")
+        for name in "dhcp", "httpPort", "formerPorts", "loaders":
+            self.assertEqual(after[name], before[name])
+        self.assertIn("mmx64.efi", after["loaders"])
+        for node, machine in before["machines"].items():
+            self.assertEqual(after["machines"][node]["wiring"], machine["wiring"])
+        self.assertEqual(site_files(), files)
+        self.assertCountEqual(re.findall(r"listen (\d+)", self.text("annex/site/current/dhcp/nginx.conf")), ["80", "8080"])
+
+    def test_grub_still_finds_the_disk_of_an_installation_by_its_nonce(self):
+        nonce = self.plan("site")["machines"]["annex/a2"]["disk"]["installationNonce"]
+        # The generation that armed the machine has the nonce too.
+        self.run_line("cd annex/site && find generations -mindepth 1 -maxdepth 1 ! -path $(readlink current) -exec rm -r {} +")
+        self.write_generation("site", "boot installed a3")
+        self.assertIn(f"regexp {nonce} ", self.run_line("cat annex/site/current/tftp/grub/mac/52:54:00:00:03:02.cfg"))
+
+    def test_a_new_generation_keeps_the_further_cards_of_the_server(self):
+        self.write_generation("cards", "boot installed a3")
+        self.assertEqual(self.plan("cards")["interfaces"], ["198.51.100.1"])
+        self.assertIn("--listen-address=198.51.100.1", self.text("annex/cards/state/systemd/imagegen-boot-dhcp.service"))
+
+    def test_the_reported_address_and_conflict_of_a_machine_are_listed(self):
+        machines = json.loads(self.annex("boot list --to site --format json"))["machines"]
+        self.assertEqual([machine.get("address") for machine in machines if machine["name"] == "annex/a3"], ["192.0.2.203"])
+        self.assertRegex(self.annex("boot list --to site 2>&1"), r"annex/a3: .*192\.0\.2\.33")
+
+    def test_an_installation_without_an_expiry_stays_armed_through_a_new_generation(self):
+        for root, checks_disks in ("without-key", False), ("without-expiry", True):
+            with self.subTest(root):
+                facts = self.run_line(f"bsdtar -xOf annex/{root}/store/sha256/*/*/a1.cpio etc/imagegen/node")
+                self.assertEqual("unrecognised refuse" in facts, checks_disks)
+                nonce = self.plan(root)["machines"]["annex/a1"]["order"]["nonce"]
+                self.write_generation(root, "publish a3 --ipxe ../loaders")
+                self.assertIn(f"imagegen.nonce={nonce}", self.text(f"annex/{root}/current/http/mac/52-54-00-00-03-01.ipxe"))
+        machines = json.loads(self.annex("boot list --to without-expiry --format json"))["machines"]
+        self.assertEqual([(machine["state"], machine.get("expires")) for machine in machines], [("armed", None), ("discover", None)])
 
 
 if __name__ == "__main__":

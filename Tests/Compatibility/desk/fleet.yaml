@@ -1,4 +1,4 @@
-fleet: {schema: 1, name: desk, imagegen: 0.2.0}
+fleet: {schema: 1, name: desk, imagegen: 0.6.0}
 release: {from: git}
 rollout: {at-once: 25%}
 networks:
