@@ -27,7 +27,7 @@ import Testing
         ? "disk: {layout: single-ext4, \(Self.disk), volumes: {root: rest}}" : ""
       let own = [
         "fleet.yaml": """
-        fleet: {schema: 1, name: f}
+        fleet: {schema: 1, name: f, imagegen: 0.6.0}
         release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
         networks: \(networks)
         secrets: {disk: {kind: password}}

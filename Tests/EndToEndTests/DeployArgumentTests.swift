@@ -65,7 +65,7 @@ import Testing
       }
       try write(
         """
-        fleet: {schema: 1, name: shop}
+        fleet: {schema: 1, name: shop, imagegen: 0.6.0}
         release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
         networks: {public: {}}
         defaults: {target: {distribution: debian, version: "12"}, services: [web]}

@@ -61,7 +61,7 @@ import Testing
       try rack.write(
         "rack/fleet.yaml",
         """
-        fleet: {schema: 1, name: rack, domain: example.internal, formed: false}
+        fleet: {schema: 1, name: rack, domain: example.internal, formed: false, imagegen: 0.6.0}
         release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
         networks:
           net1: {cidr: 10.1.0.0/24, gateway: 10.1.0.254, dns: [10.1.0.253]}
@@ -100,12 +100,12 @@ import Testing
     try with { rack in
       try rack.publish("rack")
       try rack.run("b1 --installed")
-      #expect(try rack.run("rack --arm").contains("because they are installed: rack/b1"))
+      #expect(try rack.run("rack --arm --yes").contains("because they are installed: rack/b1"))
       let armed = { try ["a1", "b1"].filter { try rack.script($0).contains("imagegen.install=") } }
       #expect(try armed() == ["a1"])
       try rack.run("rack --disarm")
       #expect(try armed() == [] && rack.script("b1").contains("IMAGEGEN-LOCAL"))
-      try rack.run("a1 b1 --arm")
+      try rack.run("a1 b1 --arm --yes")
       #expect(try armed() == ["a1", "b1"])
       try rack.run("rack --disarm")
       #expect(try armed() == [])
@@ -118,8 +118,8 @@ import Testing
       #expect(
         try rack.run("--all --arm --dry-run").contains("without further confirmation on: rack/a1, rack/b1"))
       #expect(try HostFile.status(rack.place.folder + "/runs") == nil)
-      try rack.run("a1 --arm")
-      try rack.run("b1 --arm")
+      try rack.run("a1 --arm --yes")
+      try rack.run("b1 --arm --yes")
       try rack.publish("--all")
       #expect(try rack.place.text("runs") == "run\n" && rack.script("a1").contains("imagegen.install="))
       try rack.run("a1 --disarm")
@@ -128,7 +128,7 @@ import Testing
         try !rack.script("a1").contains("imagegen.install=")
           && rack.script("b1").contains("imagegen.install="))
       try rack.place.edit("rack/fleet.yaml", "sequence: 1", "sequence: 2")
-      try rack.run("a1 --arm")
+      try rack.run("a1 --arm --yes")
       #expect(try rack.place.text("runs") == "run\nrun\n")
     }
   }
@@ -136,8 +136,9 @@ import Testing
   @Test(.requires(.cpio, .shellcheck))
   func `the installer's scripts pass shellcheck, and a kernel argument stays text`() throws {
     try with { rack in
+      try rack.publish("b1")
       try rack.node("a1", 1, "kernel: {arguments: ['x=$(id);y']}")
-      try rack.publish("a1 --arm")
+      try rack.publish("a1 --arm --yes")
       let script = """
         mkdir in && cd in && cpio -i -d --quiet < "$(find ../pxe -name install.cpio)" &&
         grep -r -l '^#!' . | xargs shellcheck --severity=warning &&
@@ -152,7 +153,7 @@ import Testing
     try with { rack in
       try rack.publish("a1")
       try rack.write("bin/mmdebstrap", "#!/bin/sh\necho 'E: Unable to locate package x' >&2; exit 25\n")
-      #expect(try rack.run("a1 --arm", status: 3).contains("Unable to locate package x"))
+      #expect(try rack.run("a1 --arm --yes", status: 3).contains("Unable to locate package x"))
       #expect(try !rack.script("a1").contains("nonce") && rack.place.names("cache/imagegen").isEmpty)
     }
   }
@@ -160,7 +161,7 @@ import Testing
   @Test func `arming keeps the published kernel, and a different disk ends the order`() throws {
     try with { rack in
       try rack.publish("a1")
-      #expect(try rack.run("a1 --arm --kernel missing").contains("arming keeps the published kernel 6"))
+      #expect(try rack.run("a1 --arm --yes --kernel missing").contains("arming keeps the published kernel 6"))
       try rack.place.edit("rack/nodes/a1.yaml", "virtio-a1, serial: a1", "virtio-new, serial: new")
       #expect(try rack.publish("a1").contains("no longer armed") && !rack.script("a1").contains("nonce"))
     }
@@ -168,18 +169,20 @@ import Testing
 
   @Test func `an order does not move to another machine, and arming does not skip new drivers`() throws {
     try with { rack in
-      try rack.publish("a1 --arm")
+      try rack.publish("b1")
+      try rack.publish("a1 --arm --yes")
       try rack.place.edit("rack/nodes/a1.yaml", "0a:00:01", "0a:00:77")
       #expect(try rack.publish("a1").contains("no longer armed") && !rack.script("a1").contains("nonce"))
       try rack.place.edit("rack/nodes/a1.yaml", "node: a1", "node: a1\nkernel: {modules: [smartpqi]}")
-      #expect(try rack.run("a1 --arm", status: 1).contains("publish it before you arm it"))
+      #expect(try rack.run("a1 --arm --yes", status: 1).contains("publish it before you arm it"))
     }
   }
 
   @Test(arguments: ["uuid: 5c1f0a52-7d0e-4b7a-9a55-3f2e8c1d9b10", "serial: CZ2000X"])
   func `an order ends when its node is told to be another machine`(identity: String) throws {
     try with { rack in
-      try rack.publish("a1 --arm")
+      try rack.publish("b1")
+      try rack.publish("a1 --arm --yes")
       try rack.node("a1", 1, "netboot: {\(identity)}")
       #expect(try rack.publish("a1").contains("no longer armed") && !rack.script("a1").contains("nonce"))
     }
@@ -223,6 +226,7 @@ import Testing
   @Test(arguments: ["{size: 8GiB, options: [data=journal]}", "900MiB"])
   func `a root that Debian could not start from gets no installer`(root: String) throws {
     try with { rack in
+      try rack.publish("b1")
       try rack.place.edit("rack/nodes/a1.yaml", "root: 8GiB", "root: " + root)
       #expect(try rack.publish("a1 --arm --dry-run").contains("NB042"))
     }
@@ -230,7 +234,8 @@ import Testing
 
   @Test func `a node whose file is gone is retired, and its addresses are free`() throws {
     try with { rack in
-      try rack.publish("--all --arm")
+      try rack.publish("b1")
+      try rack.publish("--all --arm --yes")
       try HostFile.removeTree(rack.place.folder + "/rack/nodes/a1.yaml")
       try rack.node("a9")
       #expect(try rack.publish("a9", status: 1).contains("boot retire"))
@@ -314,8 +319,9 @@ import Testing
   ])
   func `a node that could not boot or install is refused`(line: String, code: String) throws {
     try with { rack in
+      try rack.publish("b1")
       try rack.node("a1", 1, line)
-      #expect(try rack.publish("a1 --arm", status: 1).contains("error[\(code)]"))
+      #expect(try rack.publish("a1 --arm --yes", status: 1).contains("error[\(code)]"))
     }
   }
 
@@ -375,6 +381,7 @@ import Testing
 
   @Test func `arming says when a node would run nothing for lack of a release key`() throws {
     try with { rack in
+      try rack.publish("b1")
       try rack.write(
         "rack/services/clock.yaml",
         "service: clock\nprogram: {sleep: {path: /bin/sleep}}\ncommand: [{program: sleep}, infinity]\n")
@@ -387,9 +394,10 @@ import Testing
 
   @Test func `a layout that Debian cannot boot is armed without an installer`() throws {
     try with { rack in
+      try rack.publish("b1")
       try rack.node("a1", layout: "layout: zfs")
       #expect(
-        try rack.publish("a1 --arm").contains("warning[NB042]")
+        try rack.publish("a1 --arm --yes").contains("warning[NB042]")
           && !rack.script("a1").contains("imagegen.install"))
     }
   }

@@ -19,7 +19,7 @@ struct SecretShop {
         ssh-keygen -q -t ed25519 -N '' -f laptop; ssh-keygen -q -t ed25519 -N '' -f other
         cd profiles/shop
         cat >fleet.yaml <<END
-        fleet: {schema: 1, name: shop}
+        fleet: {schema: 1, name: shop, imagegen: 0.6.0}
         release: {version: 1.0.0, sequence: 1, epoch: 2025-12-12}
         networks: {lan: {cidr: 192.0.2.0/24}}
         authorities: {cluster: {}}

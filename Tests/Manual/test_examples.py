@@ -23,7 +23,7 @@ from reader import Reader
 
 COMMIT = "git commit --quiet --allow-empty --message 'Follow the manual'"
 # Findings about open ports, dropped items and a missing version, which readers would copy with the example.
-UNSAFE_TO_COPY = re.compile(r"\[(FL112|FL114|PR147|PR148)\]")
+UNSAFE_TO_COPY = re.compile(r"\[(FL112|FL114|PR147)\]")
 
 
 def is_example(block: Block) -> bool:

@@ -32,13 +32,13 @@ def bay(slot):
     return f'device: "/dev/disk/by-path/pci-0000:00:0{slot}.0"'
 
 
-def project(target, further=PARTITIONED + KEEP, version="0.3.0", name="backup", first=None, second=None, others="", more="",
+def project(target, further=PARTITIONED + KEEP, name="backup", first=None, second=None, others="", more="",
             layout="layout: lvm, volumes: {root: rest}"):
     """Writes a fleet of one node. Its disks are named by their bays."""
     first, second = first or bay(1), second or bay(2)
     path = pathlib.Path(tempfile.mkdtemp(dir=SHARED.name))
     (path / "profiles/rack/nodes").mkdir(parents=True)
-    (path / "profiles/rack/fleet.yaml").write_text(f"""fleet: {{schema: 1, name: rack, imagegen: {version}}}
+    (path / "profiles/rack/fleet.yaml").write_text(f"""fleet: {{schema: 1, name: rack, imagegen: 0.6.0}}
 release: {{version: 0.1.0, sequence: 1, epoch: 2026-01-01}}
 {"secrets: {disk: {kind: password}}" * ("secret:" in layout + further)}
 networks: {{lan: {{cidr: 192.168.100.0/24, gateway: 192.168.100.1, dns: [192.168.100.1]}}}}

@@ -115,7 +115,7 @@ class Packages(KernelCase):
 
 class Firmware(KernelCase):
     def test_a_named_module_without_any_of_its_firmware_is_reported(self):
-        self.prepare(more="kernel: {modules: [ice, adapter, wireless, plain]}")
+        self.prepare(more="kernel: {modules: [adapter, wireless, plain]}")
         # The PXE directory remembers an image only if its files are two seconds old.
         self.run_line(f"""kernel {OLD} {OLD} && modules={OLD}/lib/modules/{OLD}
             module $modules ice firmware=intel/ice/ddp/ice.pkg && module $modules plain && module $modules wireless 'firmware=chip/*'
@@ -123,13 +123,13 @@ class Firmware(KernelCase):
             sed -i 's,adapter.ko:,& kernel/adapter_core.ko,' $modules/modules.dep && sleep 3""")
         for _ in range(2):
             said = self.publish(OLD)
-            self.assertEqual(re.findall(r"warning\[NB041\].* files for (.*)", said),
-                             ["ice, such as intel/ice/ddp/ice.pkg", "adapter, such as adapter/one.bin"])
-            self.assertIn("firmware-files: [firmware-intel-misc]", said)
+            self.assertEqual(re.findall(r"warning\[NB041\].* files for (.*)", said), ["adapter, such as adapter/one.bin"])
             self.assertIn("adapter/one.bin", (self.path / "pxe/state/images.json").read_text())
-        self.run_line("sed -i 's/imagegen: 0.3.0/imagegen: 0.6.0/' profiles/rack/fleet.yaml")
+        self.run_line("sed -i 's/adapter, wireless/ice, &/' profiles/rack/nodes/n1.yaml")
         said = self.run_line(f"{PUBLISH} --kernel {OLD}/boot/vmlinuz-{OLD}", 1)
         self.assertEqual(re.findall(r"(\w+)\[NB041\].* files for (\w+)", said), [("error", "ice"), ("warning", "adapter")])
+        self.assertIn("ice, such as intel/ice/ddp/ice.pkg", said)
+        self.assertIn("firmware-files: [firmware-intel-misc]", said)
         self.run_line("""cd profiles/rack && mkdir -p files/intel/ice/ddp files/adapter
             touch files/intel/ice/ddp/ice.pkg files/adapter/two.bin && echo 'netboot: {firmware-files: [files]}' >>nodes/n1.yaml""")
         self.assertNotIn("NB041", self.publish(OLD))

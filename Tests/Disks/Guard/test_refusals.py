@@ -34,13 +34,12 @@ class Refusals:
                 self.write("vdb", offset, bytes(length))
             self.assertIn(f"(remains of {left}); to format it, use --wipe backup", self.ask(further=PARTITIONED))
 
-    def test_data_without_a_signature_saves_a_further_disk_from_0_4_0(self):
+    def test_data_without_a_signature_saves_a_further_disk(self):
         self.write("vda", 5000, b"data")
-        self.assertEqual(self.ask(further=PARTITIONED, version="0.4.0"), "format format")
-        self.write("vdb", 5000, b"data")
         self.assertEqual(self.ask(further=PARTITIONED), "format format")
-        self.assertIn("use --wipe backup; to save its data", self.ask(further=PARTITIONED, version="0.4.0"))
-        self.assertEqual(self.ask("backup", further=PARTITIONED, version="0.4.0"), "format format")
+        self.write("vdb", 5000, b"data")
+        self.assertIn("use --wipe backup; to save its data", self.ask(further=PARTITIONED))
+        self.assertEqual(self.ask("backup", further=PARTITIONED), "format format")
 
     def check_in_the_first_bay(self, **profile):
         self.assertRegex(self.ask("main", **profile), "is the kept disk backup; put it back.*remove keep and use --wipe backup")
@@ -84,7 +83,7 @@ class Refusals:
             self.assertIn(words, said)
             self.assertEqual(self.ask(), "format keep")
             self.follow(said)
-            self.assertEqual(self.ask(further=PARTITIONED, version="0.4.0"), "format format")
+            self.assertEqual(self.ask(further=PARTITIONED), "format format")
 
     def test_a_renamed_node_gets_its_system_disk_and_keeps_its_data(self):
         self.used("vda", owner="rack/old", label="disk-main-ESP")
@@ -101,7 +100,7 @@ class Refusals:
         self.assertIn("has been renamed", said)
         self.assertEqual(self.ask(further=WHOLE + KEEP), "format keep")
         self.follow(said)
-        self.assertEqual(self.ask(further=PARTITIONED, version="0.4.0"), "format format")
+        self.assertEqual(self.ask(further=PARTITIONED), "format format")
 
 
 class BootImage(Refusals, MachineCase):
@@ -130,7 +129,7 @@ class BootImage(Refusals, MachineCase):
         self.assertIn("only its name tells it from disk backup", self.ask(first="device: /dev/vda", second="device: /dev/vdb"))
 
     def test_a_claimed_order_begins_again_after_its_expiry_and_an_interrupted_mkfs(self):
-        profile, expired = {"further": WHOLE, "version": "0.4.0", "second": "serial: B"}, "imagegen.valid=1-2"
+        profile, expired = {"further": WHOLE, "second": "serial: B"}, "imagegen.valid=1-2"
         self.blank("vdb", "B")
         self.assertIn("the permission to wipe has expired", self.ask(words=expired, **profile))
         self.assertEqual(self.ask(option="", **profile), "format format")
@@ -138,7 +137,7 @@ class BootImage(Refusals, MachineCase):
         for _ in range(2):
             self.assertEqual(self.ask(option="", words=expired, **profile), "format format")
         # A bay may have got another disk meanwhile.
-        self.assertIn("use --wipe backup", self.ask(further=PARTITIONED, version="0.4.0"))
+        self.assertIn("use --wipe backup", self.ask(further=PARTITIONED))
 
 
 class Disko(Refusals, MachineCase):

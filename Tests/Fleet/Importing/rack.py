@@ -10,7 +10,7 @@ import unittest
 REPOSITORY = pathlib.Path(__file__).resolve().parents[3]
 PROGRAM = pathlib.Path(os.environ.get("IMAGEGEN", REPOSITORY / ".build/release/imagegen")).resolve()
 PASSWORD = "planted7word"
-FLEET = """fleet: {schema: 1, name: rack, imagegen: 0.3.0}
+FLEET = """fleet: {schema: 1, name: rack, imagegen: 0.6.0}
 release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
 networks:
   lan: {cidr: 10.1.0.0/24, gateway: 10.1.0.1, dns: [10.1.0.2]}

@@ -87,7 +87,7 @@ class Lock(ProjectCase):
         self.assertEqual((self.evaluate("outer.answer"), self.lock.read_text()), ("found", "mine"))
 
     def test_a_fleet_takes_the_lock_of_the_one_that_it_uses(self) -> None:
-        self.write(self.fleet.parent / "next/fleet.yaml", "uses: ../shop\nfleet: {schema: 1, name: next}\n")
+        self.write(self.fleet.parent / "next/fleet.yaml", "uses: ../shop\nfleet: {schema: 1, name: next, imagegen: 0.6.0}\n")
         self.user.run("imagegen build next; cmp profiles/shop/flake.lock out/next/flake/flake.lock")
 
 

@@ -23,7 +23,7 @@ import Testing
   }
 
   private static let fleet =
-    "fleet: {schema: 1, name: own}\nrelease: {version: 1.0.0, sequence: 1, epoch: 2025-12-12}\n"
+    "fleet: {schema: 1, name: own, imagegen: 0.6.0}\nrelease: {version: 1.0.0, sequence: 1, epoch: 2025-12-12}\n"
   private static let node = "node: a\ntarget: {distribution: debian}\n"
 
   @Test func filesAreCalledAsTheFolderIs() throws {
@@ -66,10 +66,10 @@ import Testing
 
   @Test func whatIsUsedComesFirst() throws {
     let base =
-      "fleet: {schema: 1, name: base, domain: base.internal}\nrelease: {version: 1.0.0, sequence: 1, epoch: 2025-12-12}\n"
+      "fleet: {schema: 1, name: base, domain: base.internal, imagegen: 0.6.0}\nrelease: {version: 1.0.0, sequence: 1, epoch: 2025-12-12}\n"
       + "networks: {lan: {cidr: 10.0.0.0/24, dns: [10.0.0.2]}}\n"
     let own =
-      "fleet: {schema: 1, name: own}\nuses: ../base\nrelease: {version: 1.0.1, sequence: 2, epoch: 2025-12-13}\n"
+      "fleet: {schema: 1, name: own, imagegen: 0.6.0}\nuses: ../base\nrelease: {version: 1.0.1, sequence: 2, epoch: 2025-12-13}\n"
       + "networks: {lan: {dns+: [10.0.0.3]}}\n"
     let work = try HostFile.makeTemporaryDirectory(prefix: "imagegen-profiles")
     defer { try? HostFile.removeTree(work) }

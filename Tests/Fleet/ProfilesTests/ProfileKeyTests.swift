@@ -50,7 +50,7 @@ import Testing
   /// A fleet that sets what the defaults belong to, and none of them.
   private static let base = [
     "base/fleet.yaml": """
-    fleet: {schema: 1, name: base}
+    fleet: {schema: 1, name: base, imagegen: 0.6.0}
     release: {version: 1.0.0, sequence: 1, epoch: 2025-12-12}
     networks: {lan: {cidr: 192.168.100.0/24}}
     authorities: {cluster: {}}

@@ -25,7 +25,7 @@ struct WrittenFleet {
     defer { try? HostFile.removeTree(work) }
     var files = [
       "fleet.yaml": """
-      fleet: {schema: 1, name: own, domain: own.internal, imagegen: 0.2.0}
+      fleet: {schema: 1, name: own, domain: own.internal, imagegen: 0.6.0}
       release: {version: 1.0.0, sequence: 1, epoch: 2025-12-12}
       networks: \(networks)
       \(fleet)

@@ -11,7 +11,7 @@ import unittest
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 PROGRAM = pathlib.Path(os.environ["IMAGEGEN"]).resolve()
 WITHOUT_NETWORK = ROOT / "Tests/Support/without-network"
-FLEET = """fleet: {schema: 1, name: shop, imagegen: 0.5.0}
+FLEET = """fleet: {schema: 1, name: shop, imagegen: 0.6.0}
 release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
 networks: {lan: {cidr: 10.83.0.0/24}}
 secrets: {token: {kind: password, per: fleet}}

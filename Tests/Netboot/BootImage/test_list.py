@@ -8,7 +8,7 @@ import subprocess
 from guest import ARMED, MAC, WAITING, GuestCase
 
 PROGRAM = pathlib.Path(os.environ["IMAGEGEN"]).resolve()
-FLEET = """fleet: {schema: 1, name: rack}
+FLEET = """fleet: {schema: 1, name: rack, imagegen: 0.6.0}
 release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
 networks: {lan: {cidr: 192.168.100.0/24}}
 """

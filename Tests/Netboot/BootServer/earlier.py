@@ -27,7 +27,7 @@ class Forgetting(OfficeCase):
                 with self.assertRaises(Broken) as caught:
                     Game(Office(self, EARLIER), 1, version="0.3.0", **rules).play(50)
                 self.assertEqual(caught.exception.law, law, caught.exception)
-                Game(Office(self), 1, version="0.3.0", **rules).play(50)
+                Game(Office(self), 1, **rules).play(50)
 
 
 class Upgrade(OfficeCase):
@@ -79,7 +79,7 @@ class FifthVersion(ServerCase):
 
     def setUp(self):
         super().setUp()
-        self.office.check_out(Fleet.of(2))
+        self.office.check_out(Fleet.of(2, version="0.5.0"))
         for words in f"publish --all --server {SERVER}", "boot installed n1", "boot arm n2 --yes":
             self.assertEqual(self.earlier(words)[0], 0)
 
@@ -95,7 +95,7 @@ class FifthVersion(ServerCase):
 
     def test_its_server_takes_a_publication_and_is_named_as_too_old_for_new_options(self):
         self.office.script("server/bin/imagegen", f'exec {FIFTH_VERSION} "$@"')
-        self.office.check_out(Fleet.of(3))
+        self.office.check_out(Fleet.of(3, version="0.5.0"))
         self.imagegen("publish --all", to=self.operator)
         self.assert_boots(DISK, ARMED, IMAGE)
         for options in f"--dhcp external --server {SERVER}", "--http-port 8080", "--interface 10.8.0.1":

@@ -26,6 +26,7 @@ class EarlierProgram(test_loaders.PackagesCase):
 
     def setUp(self):
         super().setUp()
+        self.fleet.version = "0.5.0"
         self.office.check_out(self.fleet)
         self.earlier("publish rack --grub")
 

@@ -69,7 +69,8 @@ class Node:
 class Fleet:
     nodes: dict
     name: str = "rack"
-    version: str = "0.4.0"
+    # Only tests that run an earlier program set this, because that program refuses a later version.
+    version: str = "0.6.0"
     formed: bool = False
     voters: tuple = ()
     gateway: str = SERVER

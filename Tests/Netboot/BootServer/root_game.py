@@ -75,10 +75,11 @@ class Game:
     def __init__(self, office, seed, moves=MOVES, edits=EDITS, kills=0.1, **settings):
         self.office, self.seed, self.moves, self.edits, self.kills = office, seed, moves, edits, kills
         self.dice, self.model = random.Random(seed), Model()
-        settings = {"version": "0.4.0" if seed % 3 else "0.3.0", "formed": seed % 2 == 0} | settings
+        settings = {"formed": seed % 2 == 0} | settings
         self.checkout = Checkout(self.dice, **settings)
         self.older = copy.deepcopy(self.checkout.fleet)
-        self.ends_orders = settings["version"] != "0.3.0"
+        # The program of 0.3.0, which earlier.py plays with, lets no order expire.
+        self.ends_orders = settings.get("version") != "0.3.0"
         self.guards_voters = self.ends_orders or settings["formed"]
         self.installing, self.spent, self.unread = {}, set(), []
         self.story, self.counts = [], collections.Counter()

@@ -130,7 +130,7 @@ class SiteCase(OfficeCase):
                     for name, prefix in NETWORKS.items()}
         system = {"target": {"nixos": "25.11"}, "netboot": {"image": {"nixos": f"{self.office.parts}/image"}}}
         self.office.write("profiles/rack/fleet.yaml", json.dumps({
-            "fleet": {"schema": 1, "name": "rack", "imagegen": "0.4.0"}, "networks": networks,
+            "fleet": {"schema": 1, "name": "rack", "imagegen": "0.6.0"}, "networks": networks,
             "release": {"version": "0.1.0", "sequence": 1, "epoch": "2026-01-01"},
             "defaults": system | {"access": {"authorized-keys": [KEY]}} | defaults}, indent=1))
 

@@ -1,6 +1,5 @@
 """What `boot arm` shows and refuses, and how long its orders last."""
 
-import math
 import time
 
 from booting import ARMED, DISK, IMAGE
@@ -15,8 +14,8 @@ class Voters(OfficeCase):
         self.imagegen("boot installed --all")
 
     def test_installed_voters_are_armed_together_only_with_interrupt(self):
-        for settings in {"version": "0.3.0", "formed": True}, {"version": "0.4.0"}:
-            self.install(**settings)
+        for is_formed in True, False:
+            self.install(formed=is_formed)
             self.refused("boot arm rack --again --yes")
             self.refused("boot arm n1 n2 --dry-run")
             self.refused("boot arm n1 n2 --yes --interrupt other")
@@ -55,11 +54,6 @@ class Voters(OfficeCase):
         self.imagegen("boot arm --all --yes")
         self.assert_boots(ARMED, ARMED, ARMED)
 
-    def test_an_earlier_fleet_that_is_not_formed_gets_a_warning(self):
-        self.install(version="0.3.0")
-        self.assertRegex(self.imagegen("boot arm n1 n2 --yes"), "warning.*kv")
-        self.assert_boots(ARMED, ARMED, DISK, DISK)
-
 
 class Consent(OfficeCase):
     def test_installed_machines_are_marked_in_the_table_and_never_offered(self):
@@ -78,15 +72,10 @@ class Consent(OfficeCase):
         self.imagegen("boot arm n1 " + self.offered(self.refused("boot arm n1"), "--yes"))
         self.assert_boots(ARMED)
 
-    def test_the_script_of_an_earlier_fleet_gets_a_warning(self):
-        self.publish(Fleet.of(1, version="0.3.0"))
-        self.assertRegex(self.imagegen("boot arm n1"), "(?s)warning.*--yes")
-        self.assertEqual((self.served()[mac(1)].kind, self.served()[mac(1)].until), (ARMED, math.inf))
-
 
 class Expiry(OfficeCase):
-    def arm(self, options="", **settings):
-        self.publish(Fleet.of(3, **settings))
+    def arm(self, options=""):
+        self.publish(Fleet.of(3))
         self.imagegen("boot installed n1")
         self.imagegen(f"boot arm n1 n2 n3 --yes {options}")
 
@@ -107,12 +96,6 @@ class Expiry(OfficeCase):
         self.read_after(2)
         self.assert_boots(DISK, IMAGE, ARMED)
         self.assertEqual(self.served()[mac(3)], claimed)
-
-    def test_the_expired_order_of_an_earlier_fleet_stays_and_asks(self):
-        self.arm("--expires 1h", version="0.3.0")
-        self.read_after(2 * DAY)
-        self.assert_boots(ARMED, ARMED, ARMED)
-        self.assertLess(self.served()[mac(1)].until, self.office.now)
 
     def test_the_service_ends_an_order_although_no_machine_reports(self):
         self.arm("--expires 1h")

@@ -30,7 +30,7 @@ class PlantedFaults(unittest.TestCase):
     def finds(self, law, moves, command, fault):
         """Plays with an imagegen that runs `fault` before each `command`."""
         office = Office(self)
-        game = Game(office, 1, dict.fromkeys(moves.split(), 1), edits=["revise"], kills=0, version="0.3.0", formed=law == QUORUM)
+        game = Game(office, 1, dict.fromkeys(moves.split(), 1), edits=["revise"], kills=0, formed=law == QUORUM)
         (office.path / "bin/imagegen").unlink()
         office.script("bin/imagegen", f'real={office.program}\n[[ $* != "{command}"* ]] || {{ {fault}; }}\nexec $real "$@"')
         with self.assertRaises(Broken) as caught:

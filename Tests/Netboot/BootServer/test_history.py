@@ -104,9 +104,6 @@ class HeldVoters(OfficeCase):
         self.publish(fleet)
         self.imagegen("boot installed --all")
         self.imagegen("boot disarm n2")
-        self.assertRegex(self.imagegen("boot arm n1 --dry-run"), "n2 is held in the boot image; from `imagegen: 0.5.0`")
-        fleet.version = "0.5.0"
-        self.office.check_out(fleet)
         self.imagegen(self.offered(self.refused("boot arm n1 --yes"), "boot installed") + " n2")
         self.imagegen("boot arm n1 --yes")
         self.assert_boots(ARMED, DISK, DISK)

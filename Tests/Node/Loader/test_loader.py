@@ -54,9 +54,9 @@ class Loader(unittest.TestCase):
         assert result.returncode == 0 or result.stderr.startswith(f"/opt/{name}/".encode()), result.stderr
         return result.returncode == 0
 
-    def build(self, names, version="0.5.0", compression="none"):
+    def build(self, names, compression="none"):
         (self.profiles / "fleet.yaml").write_text(
-            f"fleet: {{schema: 1, name: shop, imagegen: {version}}}\nrelease: {{from: git, compression: {compression}}}\n"
+            f"fleet: {{schema: 1, name: shop, imagegen: 0.6.0}}\nrelease: {{from: git, compression: {compression}}}\n"
             "networks: {lan: {names: dns}}\ndefaults: {first-boot: {cluster-health: false}}\n")
         (self.profiles / "nodes/web1.yaml").write_text(
             f"node: web1\nservices: {sorted(names)}\naddresses: {{lan: 10.1.0.11}}\ntarget: {{distribution: debian, version: '12'}}\n")
@@ -83,14 +83,6 @@ class Loader(unittest.TestCase):
         said = self.user.run("cp -a $NODE $NODE.real; imagegen-install install out/shop/web1/bundle/*.tar --no-start --root $NODE.real")
         self.assertNotIn("warning", said)
         self.assertEqual({name for name in names if self.starts(name, "$NODE.real")}, names)
-
-    def test_an_earlier_fleet_gets_warnings_for_what_its_installer_accepted(self):
-        names = {"link-to-temporary", "world-writable", "users-group", "writable-library", "temporary-in-file", "uncached"}
-        self.build(names, version="0.4.0")
-        self.assertEqual(set(re.findall(r"warning\[ND0\d+\]: opt/([^/]+)", self.check(0))), names)
-        names = {"nowhere", "temporary", "users-home", "relative"}
-        self.build(names, version="0.4.0")
-        self.assertEqual(set(re.findall(r"refused\[ND0\d+\]: opt/([^/]+)", self.check(21))), names)
 
     def test_an_uncached_library_is_accepted_after_the_offered_command(self):
         self.build({"uncached"})

@@ -36,7 +36,7 @@ class BuiltNodeCase(unittest.TestCase):
         """Writes the profiles of a release, in which every service restarts."""
         for name, text in services.items():
             self.write(f"services/{name}.yaml", f"service: {name}\n{PROGRAM}command: [{{program: main}}, '{sequence}']\n{text}\n")
-        self.write("fleet.yaml", f"""fleet: {{schema: 1, name: shop, imagegen: 0.5.0, {settings}}}
+        self.write("fleet.yaml", f"""fleet: {{schema: 1, name: shop, imagegen: 0.6.0, {settings}}}
 release: {{version: {sequence}.0.0, sequence: {sequence}, epoch: 2026-01-01}}
 defaults: {{target: {{distribution: debian, version: "13"}}, mode: bootstrap, services: {list(services)}, {defaults}}}
 {more}

@@ -38,7 +38,7 @@ class UserData(unittest.TestCase):
         self.file = self.folder / "out/cloud/web1/cloud-init/user-data"
         (self.folder / "profiles/cloud/nodes").mkdir(parents=True)
         self.write("fleet.yaml", {
-            "fleet": {"schema": 1, "name": "cloud", "domain": "my.example"},
+            "fleet": {"schema": 1, "name": "cloud", "domain": "my.example", "imagegen": "0.6.0"},
             "release": {"version": "0.1.0", "sequence": 1, "epoch": "2026-01-01"},
             "networks": {"lan": {"cidr": "10.1.0.0/24", "names": "hosts-file"}},
             "defaults": {"target": {"distribution": "debian", "version": "13"}, "outputs+": ["cloud-init"]}})

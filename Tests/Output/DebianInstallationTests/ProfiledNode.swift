@@ -25,7 +25,7 @@ struct ProfiledNode {
     defer { try? HostFile.removeTree(folder) }
     let files: [String: String] = [
       "fleet.yaml": """
-      fleet: {schema: 1, name: shop}
+      fleet: {schema: 1, name: shop, imagegen: 0.6.0}
       release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
       networks: {lan: {cidr: 10.0.0.0/24, \(network)}}
       secrets: {disk: {kind: password}}

@@ -1,10 +1,10 @@
-"""From `imagegen: 0.5.0`, a node's own choices decide over interpreters, packages and modules."""
+"""A node's own choices decide over interpreters, packages and modules."""
 
 import os
 import re
 import shutil
 
-from flakes import HAS_NIXOS, HERE
+from flakes import HAS_NIXOS
 from test_directories import ODD, AppCase, LinksCase
 
 WITH_OVERLAY = """systemWith { pkgs = nixpkgs.legacyPackages.x86_64-linux // {
@@ -18,11 +18,7 @@ if HAS_NIXOS:
 
 
 class Choices(AppCase):
-    def raise_version(self):
-        self.edit("fleet.yaml", "imagegen: 0.3.0", "imagegen: 0.5.0")
-
     def test_a_script_takes_the_first_interpreter_in_the_path_of_its_service(self):
-        self.raise_version()
         self.change("echo '#!/usr/bin/env node' >start; echo '#!/usr/bin/python3 -u' >report")
         self.edit("services/shop.yaml", "user:", "packages: [nodejs_22]\nuser:")
         package = self.package() / "libexec/shop-server"
@@ -50,16 +46,12 @@ class Choices(AppCase):
         self.edit("services/mailer.yaml", "path: /bin/sh", 'nix: "nixpkgs#nodejs_22", executable: node')
         commands = [f"systemd.services.{name}.serviceConfig.ExecStart" for name in ("mailer", "shop")]
         self.build()
-        self.assertEqual([line.startswith("/patched/") for line in self.ask(WITH_OVERLAY, *commands)], [False, False])
-        self.raise_version()
-        self.build()
         self.assertEqual([line.startswith("/patched/") for line in self.ask(WITH_OVERLAY, *commands)], [True, True])
 
     def test_a_node_imports_what_it_or_its_own_modules_use(self):
         def imports(file):
             return re.findall(r"/([a-z-]+)\.nix", file.read_text())
 
-        self.raise_version()
         self.build()
         selection = self.out / "flake/nodes/one/modules.nix"
         self.assertEqual(imports(selection), ["boot-entries", "deploy-access", "disk-checks", "disk-guard",
@@ -68,20 +60,19 @@ class Choices(AppCase):
         self.assertFalse(self.value(has_unused_option))
         self.change("echo '{ imagegen.vmTest.leaveOut = true; }' >../own.nix; echo 'nix: own.nix' >>../nodes/one.yaml")
         self.build()
-        self.assertEqual(imports(selection), imports(HERE.parents[2] / "nix/default.nix"))
+        self.assertLess({"closed-ports", "disk-unlock", "disk-wait", "existing-units"}, set(imports(selection)))
         self.assertTrue(self.value(has_unused_option))
 
 
 class DirectoryLinks(LinksCase):
     def setUp(self):
         super().setUp()
+        self.earlier = self.earlier_release("1")
+        self.switch(self.earlier[0], prunes=False)
         for name in ODD:
             (self.app / "odd" / name).mkdir(parents=True)
             (self.app / "odd" / name / name).write_text(name)
         self.edit("services/shop.yaml", "user:", "working-directory: /opt/shop\nuser:")
-        self.earlier = self.release()
-        self.switch(self.earlier[0])
-        self.edit("fleet.yaml", "imagegen: 0.3.0", "imagegen: 0.5.0")
 
     @staticmethod
     def listing(directory):

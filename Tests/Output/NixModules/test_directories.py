@@ -46,7 +46,7 @@ class Package(AppCase):
         self.assertIn("SELF=/run/imagegen-programs/shop-server/bin/test/run", unit["Environment"])
 
     def test_every_script_finds_its_interpreter_or_check_names_the_package(self):
-        lines = {"/bin/bash -e": "/nix/store/bash/bin/bash -e", " /usr/bin/python3": "/nix/store/python3/bin/python3",
+        lines = {"/bin/bash -e": "/usr/bin/env -S bash -e", " /usr/bin/python3": "/usr/bin/env -S python3",
                  "/usr/bin/awk\t-f": "/usr/bin/env -S awk\t-f", " /usr/bin/php -c /a/b": "/usr/bin/env -S php -c /a/b",
                  "/bin/env A=b bash": "/usr/bin/env -S env A=b bash"}
         lines |= {line: line for line in ("/bin/sh", "/usr/bin/env node", "/usr/bin/env -S A=/b bash", "/opt/own/lua")}

@@ -43,9 +43,9 @@ class ServerCase(ProjectCase):
         file.parent.mkdir(parents=True, exist_ok=True)
         file.write_text(content if isinstance(content, str) else yaml.safe_dump(json.loads(json.dumps(content)), sort_keys=False))
 
-    def write_fleet(self, version="0.6.0", **settings):
+    def write_fleet(self, **settings):
         self.write("fleet.yaml", {
-            "fleet": {"schema": 1, "name": "site", "imagegen": version},
+            "fleet": {"schema": 1, "name": "site", "imagegen": "0.6.0"},
             "release": {"version": "0.1.0", "sequence": 1, "epoch": "2026-01-01"},
             "networks": {"lan": {"cidr": "10.20.0.0/24", "gateway": "10.20.0.1", "dns": ["10.20.0.1"]}},
             "inputs": {"nixpkgs": {"url": "github:NixOS/nixpkgs/nixos-26.11"},
@@ -83,9 +83,9 @@ class ServerCase(ProjectCase):
 
 
 class BackupCase(ServerCase):
-    def write_shop(self, version="0.6.0", services=(), module=""):
+    def write_shop(self, services=(), module=""):
         """Writes the node `web` with an app, PostgreSQL and the service of `init --backup`. Returns what `init` says."""
-        self.write_fleet(version, secrets={"backup-repository": {"kind": "given"}, "backup-password": {"kind": "password"}})
+        self.write_fleet(secrets={"backup-repository": {"kind": "given"}, "backup-password": {"kind": "password"}})
         self.write_service("postgresql", **{"existing-unit": "postgresql.service"})
         self.write_service("shop", state={"data": "1GiB"}, requires=["postgresql.ready"], **APP)
         self.write_node("web", services=["postgresql", "shop"])

@@ -48,16 +48,14 @@ class Modules(BackupCase):
         self.assertNotRegex((self.flake / "nodes/web/services.nix").read_text(), "/srv/dumps|/var/lib/mysql")
 
     def test_only_nodes_with_such_tasks_import_their_modules(self):
-        for version in ("0.4.0", "0.6.0"):
-            self.setUp()
-            self.write_service("api", tasks=MIGRATION, **APP)
-            self.write_node("api", services=["api"])
-            self.write_node("plain")
-            self.write_shop(version)
-            self.build()
-            selections = {node: self.flake / f"nodes/{node}/modules.nix" for node in ("api", "plain", "web")}
-            imports = {node: re.findall("restore-hold|rollout-tasks", path.read_text()) if path.exists() else [] for node, path in selections.items()}
-            self.assertEqual(imports, {"api": ["rollout-tasks"], "plain": [], "web": ["restore-hold", "rollout-tasks"]})
+        self.write_service("api", tasks=MIGRATION, **APP)
+        self.write_node("api", services=["api"])
+        self.write_node("plain")
+        self.write_shop()
+        self.build()
+        selections = {node: self.flake / f"nodes/{node}/modules.nix" for node in ("api", "plain", "web")}
+        imports = {node: re.findall("restore-hold|rollout-tasks", path.read_text()) if path.exists() else [] for node, path in selections.items()}
+        self.assertEqual(imports, {"api": ["rollout-tasks"], "plain": [], "web": ["restore-hold", "rollout-tasks"]})
 
     def test_diff_announces_a_migration(self):
         self.write_service("api", tasks=MIGRATION, **APP)

@@ -10,12 +10,10 @@ class Files(ServerCase):
         self.write_node("web", services=["app"], module=module)
         return [(each["code"], each["severity"], each["help"].split("`")[1]) for each in self.findings(status=status)]
 
-    def test_a_file_that_breaks_the_build_is_an_error_from_the_version_that_found_it(self):
+    def test_a_file_that_breaks_the_build_is_an_error(self):
         paths = "/etc/tmpfiles.d/app.conf", "/etc/udev/rules.d/60-app.rules", "/etc/pam.d/sshd"
         options = "systemd.tmpfiles.rules", "services.udev.extraRules", "security.pam.services"
         self.assertEqual(self.check(*paths, status=1, **APP), [("NX055", "error", option) for option in options])
-        self.write_fleet("0.5.0")
-        self.assertEqual(self.check(*paths, **APP), [("NX055", "warning", option) for option in options])
 
     def test_a_file_that_nothing_reads_is_a_warning(self):
         found = self.check("/etc/ssh/sshd_config.d/app.conf", "/etc/logrotate.d/app", "/etc/cron.d/app", "/etc/sudoers.d/app", **APP)

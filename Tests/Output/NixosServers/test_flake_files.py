@@ -21,15 +21,12 @@ class FlakeFiles(ServerCase):
     def test_a_flake_has_only_the_modules_that_its_nodes_use(self):
         self.write_node("plain")
         self.build()
-        optional = {"closed-ports.nix", "default.nix", "disk-unlock.nix", "disk-wait.nix", "step-switches.nix"}
+        optional = {"closed-ports.nix", "disk-unlock.nix", "disk-wait.nix", "step-switches.nix"}
         self.assertEqual(self.modules() & optional, set())
         self.write_different_nodes()
         self.build()
         self.assertEqual(self.modules() & optional, {"closed-ports.nix", "disk-wait.nix"})
         self.assertEqual(self.type("grep -r -i -l chainfire out/site/flake", 1), "")
-        self.write_fleet("0.5.0", secrets={"disk": {"kind": "password"}})
-        self.build()
-        self.assertLess(optional, self.modules())
 
     def test_every_module_has_the_files_that_it_reads(self):
         self.write_different_nodes()

@@ -9,7 +9,7 @@ import Testing
   {
     try TextFleet([
       "own/fleet.yaml": """
-      fleet: {schema: 1, name: own}
+      fleet: {schema: 1, name: own, imagegen: 0.6.0}
       release: {version: 1.0.0, sequence: 1, epoch: 2025-12-12}
       networks: {lan: {cidr: 10.1.0.0/24}}
       groups: {store: {service: store, voters: [node01, node02, node03]}}

@@ -73,7 +73,7 @@ import Testing
     #expect(try TextFleet(service: each + #", join: "\n"}}}"#).codes == [])
   }
 
-  // MARK: Earlier meanings
+  // MARK: Overrides
 
   private static let service = """
     parameters: {debug: {type: boolean, default: "true"}}
@@ -88,12 +88,8 @@ import Testing
     "addresses: {six: 'fd00::11'}",
     "override: {app: {files: {config: {toml+: {debug: {parameter: debug}}}}}}",
   ])
-  func `a changed meaning is a warning until the fleet names a version`(node: String) throws {
-    let fleet = try TextFleet(service: Self.service, node: node)
-    let settled = try TextFleet(service: Self.service, node: node, fleet: ", imagegen: 0.1.0")
-    #expect(fleet.codes == ["PR105"])
-    #expect(settled.codes == [])
-    #expect(fleet.outputs == settled.outputs)
+  func `an override that merges with the service gets no finding`(node: String) throws {
+    #expect(try TextFleet(service: Self.service, node: node).codes == [])
   }
 
   @Test(arguments: [

@@ -65,7 +65,7 @@ struct KeyFleet {
 
   private static let base: [String: String] = [
     "base/fleet.yaml": """
-    fleet: {schema: 1, name: base, imagegen: 0.1.0}
+    fleet: {schema: 1, name: base, imagegen: 0.6.0}
     release: {version: 1.0.0, sequence: 7, epoch: 2026-06-06}
     networks: {lan: {cidr: 192.168.100.0/23, gateway: 192.168.99.1, on-link: true}}
     authorities: {cluster: {key: ecdsa-p384}, second: {}}

@@ -71,10 +71,10 @@ struct TextFleet {
   }
 
   /// A fleet of one Debian node that runs the service `app`.
-  init(service: String, node: String = "", fleet: String = "") throws {
+  init(service: String, node: String = "") throws {
     try self.init([
       "own/fleet.yaml": """
-      fleet: {schema: 1, name: own\(fleet)}
+      fleet: {schema: 1, name: own, imagegen: 0.6.0}
       release: {version: 1.0.0, sequence: 1, epoch: 2025-12-12}
       networks: {lan: {cidr: 10.1.0.0/24}, six: {cidr: "fd00::/64"}}
       authorities: {cluster: {}}

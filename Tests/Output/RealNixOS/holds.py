@@ -19,9 +19,9 @@ class Holds(BackupCase, EvaluatedCase):
         self.write_starter()
         self.assertEqual(self.held_units("node01"), SHOP_UNITS - {"shop.service"})
 
-    def test_a_mixed_fleet_of_an_earlier_version_has_the_backups_programs(self):
+    def test_a_mixed_fleet_has_the_backups_programs(self):
         self.write_debian_node()
-        self.write_shop("0.4.0")
+        self.write_shop()
         self.write_debian_node("backup")
         self.assertEqual(self.held_units(), SHOP_UNITS)
         names = self.evaluate_nodes("map lib.getName config.environment.systemPackages", ["web"])["web"]

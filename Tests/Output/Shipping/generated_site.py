@@ -22,7 +22,7 @@ class SiteCase(ShopCase):
         for name, text in {"profiles/shop/" + SERVICE: PAGES, "site/make": MAKE, "site/pages/index.html": "first",
                            ".gitignore": "/out\n/secrets\npublic\n*.draft\n"}.items():
             self.write(name, text)
-        self.user.edit("name: shop}", "name: shop, imagegen: 0.4.0}\nsecrets: {token: {kind: given}}")
+        self.user.edit("imagegen: 0.6.0}", "imagegen: 0.6.0}\nsecrets: {token: {kind: given}}")
         self.user.commit()
 
     def runs(self):

@@ -15,7 +15,7 @@ FILES = {
     "server.py": "#!/usr/bin/python3\n",
     "shop.ini": "[shop]\n",
     "static/style.css": "a {}\n",
-    "profiles/shop/fleet.yaml": "fleet: {schema: 1, name: shop}\nrelease: {from: git}\nnetworks: {lan: {cidr: 10.1.0.0/24}}\n",
+    "profiles/shop/fleet.yaml": "fleet: {schema: 1, name: shop, imagegen: 0.6.0}\nrelease: {from: git}\nnetworks: {lan: {cidr: 10.1.0.0/24}}\n",
     "profiles/shop/services/shop.yaml":
         "service: shop\nprogram: {server: {source: ../.., executable: server.py}}\ncommand: [{program: server}]\n",
     "profiles/shop/nodes/web1.yaml": "node: web1\nservices: [shop]\naddresses: {lan: 10.1.0.11}\n"

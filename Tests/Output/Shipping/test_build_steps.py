@@ -64,13 +64,11 @@ class Steps(ShopCase):
             self.user.edit(f"output: {output}", "output: dist", SERVICE)
         self.assertEqual(self.runs(), [])
 
-    def test_an_output_beside_imagegens_files_is_refused_only_from_its_version_on(self) -> None:
-        for version, severity, status in ("0.3.0", "warning", 0), ("0.4.0", "error", 1):
-            for output in "out/site", "profiles/shop/dist":
-                self.user.edit("schema: 1", f"schema: 1, imagegen: {version}", "fleet.yaml")
-                self.user.edit("output: dist", f"output: {output}", SERVICE)
-                self.assertRegex(self.user.run("imagegen check", status), rf"{severity}\[FL088\]: .*{output} overlaps")
-                self.user.run("git checkout -q .")
+    def test_an_output_beside_imagegens_files_is_refused(self) -> None:
+        for output in "out/site", "profiles/shop/dist":
+            self.user.edit("output: dist", f"output: {output}", SERVICE)
+            self.assertRegex(self.user.run("imagegen check", 1), rf"error\[FL088\]: .*{output} overlaps")
+            self.user.run("git checkout -q .")
 
     def test_only_files_that_no_step_has_made_are_kept(self) -> None:
         self.bundle("sh make; echo mine >'dist/lib/a photo'")

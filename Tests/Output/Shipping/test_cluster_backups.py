@@ -64,13 +64,6 @@ class ClusterBackups(ShopCase):
         self.follow("PR151", "reads the files of db", "STOP")
         self.assertEqual(self.warnings(), [])
 
-    def test_an_earlier_version_saves_only_a_member_that_stops(self):
-        self.user.edit("0.6.0", "0.5.0", "fleet.yaml")
-        self.assertEqual(self.saved(), ["/var/lib/app"])
-        self.follow("PR145", "its cluster is formed", "STOP")
-        self.assertEqual(self.saved(), ["/var/lib/app", "/var/lib/db"])
-        self.assertRegex(str(self.warnings()), "PR152.*succeeds without that voter's data.*`imagegen: 0.6.0`")
-
     def test_a_member_without_data_needs_no_backup(self):
         self.add("services/db.yaml", "has-data: false")
         self.assertEqual((self.saved(), self.warnings()), (["/var/lib/app"], []))

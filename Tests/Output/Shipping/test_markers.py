@@ -5,7 +5,7 @@ from shop import FILES, SERVICE, ShopCase
 
 class Markers(ShopCase):
     def test_only_a_password_that_the_profile_has_is_refused(self):
-        self.user.edit("name: shop}", "name: shop}\nsecrets: {db: {kind: password}}")
+        self.user.edit("imagegen: 0.6.0}", "imagegen: 0.6.0}\nsecrets: {db: {kind: password}}")
         path = "profiles/shop/" + SERVICE
         for text, value, status in [
             ("pg://app:@A@@db/shop", "{secret-value: db}", 0), ("http://localhost:@A@/", "8000", 0),
@@ -28,8 +28,8 @@ class Markers(ShopCase):
             self.write(node, FILES[node] + f"override:\n  shop:\n    files:\n      config:\n        text: '{text}'\n")
             self.assertEqual(self.user.run("imagegen check", status).count("error[FL041]"), status, text)
 
-    def test_a_password_in_a_later_url_is_a_warning(self):
-        self.user.edit("name: shop}", "name: shop}\nsecrets: {db: {kind: password}}")
+    def test_a_password_in_a_later_url_of_a_file_is_refused(self):
+        self.user.edit("imagegen: 0.6.0}", "imagegen: 0.6.0}\nsecrets: {db: {kind: password}}")
         path = "profiles/shop/" + SERVICE
         for url, count in [
             ("pg://app:hunter2@db/shop", 1), ("pg://app:@A@@db/shop", 0), ("smtp://mail:25 from shop@example.org", 0),
@@ -37,27 +37,24 @@ class Markers(ShopCase):
         ]:
             self.write(path, FILES[path] + "user: shop\ncredentials: {db: {secret: db}}\n"
                        f"files: {{config: {{text: 'https://shop/ {url} @A@', fill: {{'@A@': {{secret-value: db}}}}}}}}\n")
-            self.assertEqual(self.user.run("imagegen check").count("warning[FL041]"), count, url)
+            self.assertEqual(self.user.run("imagegen check", count).count("error[FL041]"), count, url)
 
-    def test_a_password_in_a_later_url_is_an_error_once_the_fleet_names_the_version(self):
+    def test_a_password_in_a_later_url_of_a_variable_or_a_command_is_refused(self):
         urls = "'https://shop/ pg://app:hunter2@db/shop'"
         node, service = "profiles/shop/nodes/web1.yaml", "profiles/shop/" + SERVICE
-        for version, severity, status in [("0.4.0", "warning", 0), ("0.5.0", "error", 1)]:
-            fleet = "profiles/shop/fleet.yaml"
-            self.write(fleet, FILES[fleet].replace("name: shop}", f"name: shop, imagegen: {version}}}"))
-            for path, text, code, advice in [
-                (service, FILES[service] + f"environment: {{LINKS: {urls}}}\n", "FL041", "{secret-value: NAME"),
-                (node, FILES[node] + f"override: {{shop: {{environment: {{LINKS: {urls}}}}}}}\n", "FL041", "{secret-value: NAME"),
-                (service, FILES[service].replace("server}]", f"server}}, {urls}]"), "FL042", "can read command lines"),
-            ]:
-                self.write(path, text)
-                output = self.user.run("imagegen check", status)
-                self.assertIn(f"{severity}[{code}]", output)
-                self.assertIn(advice, output)
-                self.write(path, FILES[path])
+        for path, text, code, advice in [
+            (service, FILES[service] + f"environment: {{LINKS: {urls}}}\n", "FL041", "{secret-value: NAME"),
+            (node, FILES[node] + f"override: {{shop: {{environment: {{LINKS: {urls}}}}}}}\n", "FL041", "{secret-value: NAME"),
+            (service, FILES[service].replace("server}]", f"server}}, {urls}]"), "FL042", "can read command lines"),
+        ]:
+            self.write(path, text)
+            output = self.user.run("imagegen check", 1)
+            self.assertIn(f"error[{code}]", output)
+            self.assertIn(advice, output)
+            self.write(path, FILES[path])
 
     def test_the_advice_for_a_password_in_a_command_line_works(self):
-        self.user.edit("name: shop}", "name: shop}\nsecrets: {db: {kind: password}}")
+        self.user.edit("imagegen: 0.6.0}", "imagegen: 0.6.0}\nsecrets: {db: {kind: password}}")
         path = "profiles/shop/" + SERVICE
         self.write(path, FILES[path].replace("server}]", "server}, --password, hunter2]"))
         self.assertRegex(self.user.run("imagegen check", 1), r"(?s)error\[FL042\].*pass \{secret: NAME\}")

@@ -78,11 +78,9 @@ class Guards(SiteCase):
             self.step(line)
             self.refused("true", "FL082.*the secret secrets/shop/keys/token.age")
 
-    def test_a_pointer_is_refused_from_its_version_on(self):
+    def test_a_pointer_is_refused(self):
         self.write("static/logo.png", POINTER)
         self.refused("git add .", r"error\[FL080\].*output public has static/logo.png, a Git LFS pointer.*git lfs pull")
-        self.user.edit("0.4.0", "0.3.0")
-        self.assertIn("warning[FL080]", self.user.run("imagegen build"))
 
     def test_a_context_is_guarded_as_far_as_the_engine_sees_it(self):
         self.write("profiles/shop/" + SERVICE, "service: shop\ncontainer: {build: ../..}\n")
@@ -92,8 +90,6 @@ class Guards(SiteCase):
             self.write(".dockerignore", ignored)
             said = self.user.run("git add .; imagegen check", len(codes))
             self.assertEqual([code for code in ("FL080", "FL082") if code in said], codes)
-        self.user.edit("0.4.0", "0.3.0")
-        self.assertIn("warning[FL080]", self.user.run("imagegen check"))
 
     def test_a_source_is_searched_too(self):
         self.store()

@@ -59,13 +59,6 @@ class Inputs(SiteCase):
         self.refused("echo 'echo lock >../shop.ini' >~/then; rm -r out", "FL088.*shop.ini changed during the build")
         self.assertIn("+changes", self.bundle().name)
 
-    def test_an_earlier_fleet_is_only_warned_and_the_output_is_not_used_again(self):
-        self.user.edit(", imagegen: 0.4.0", "")
-        self.user.commit()
-        self.write("../early", "echo draft >static/style.css")
-        self.assertRegex(self.user.run("imagegen build 2>&1"), "warning.FL088.*style.css changed during the build")
-        self.assertEqual(self.bundle("git restore .").read_bytes(), self.fresh("HEAD"))
-
     def test_the_rest_of_the_repository_need_not_be_fit_to_ship(self):
         self.bundle("ln -s /nowhere link; touch .env; git add .; git commit -qm Odd")
         self.bundle("echo '# more' >>profiles/shop/fleet.yaml; touch new.draft")

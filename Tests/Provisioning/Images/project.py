@@ -12,7 +12,7 @@ PROGRAMS = pathlib.Path(os.environ["IMAGEGEN"]).resolve().parent
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl operator"
 PLAIN = "layout: single-ext4, volumes: {root: rest}"
 # Release, system, packages and kernel are those of Tests/VM/disk-image, so that both need one root file system.
-FLEET = """fleet: {schema: 1, name: shop, domain: example.internal, formed: false}
+FLEET = """fleet: {schema: 1, name: shop, domain: example.internal, formed: false, imagegen: 0.6.0}
 release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
 networks:
   lan: {cidr: 192.168.100.0/24, gateway: 192.168.100.1, dns: [192.168.100.1], names: hosts-file}

@@ -52,16 +52,13 @@ class Orders(ProjectCase):
         fleet.write_text(whole)
         self.assertEqual(self.project.json(*ISO)["diagnostics"], [])
 
-    def test_a_script_needs_yes_once_the_fleet_names_that_version(self):
+    def test_a_script_needs_yes(self):
         # Without its programs, a command that goes on ends with 3.
         self.project.environment["PATH"] = str(self.path / "tmp")
 
         def said(*options, status):
             return self.project.run("image", "web1", "--to", "a.iso", *options, status=status, stdin=subprocess.DEVNULL)[1]
 
-        self.assertRegex(said(status=3), "warning: .*--yes")
-        fleet = self.path / "profiles/shop/fleet.yaml"
-        fleet.write_text(fleet.read_text().replace("schema: 1", "schema: 1, imagegen: 0.4.0"))
         self.assertRegex(said(status=1), "(?s)--yes.*nothing was written")
         self.assertNotIn("--yes", said("--yes", status=3))
 

@@ -27,7 +27,7 @@ final class RentedMachine {
   ) throws {
     folder = try HostFile.makeTemporaryDirectory(prefix: "imagegen-rented")
     let fleet: String = """
-      fleet: {schema: 1, name: rent}
+      fleet: {schema: 1, name: rent, imagegen: 0.6.0}
       release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
       networks:
         public: \(network)

@@ -31,7 +31,7 @@ class ModuleCase(LabCase):
         defaults = {"target": {"nixos": "25.11"}, "nix": "own.nix",
                     "access": {"authorized-keys": [(lab.directory / "operator.pub").read_text().strip()]},
                     "disk": {"layout": "single-ext4", "device": "/dev/vda", "size": "50GiB", "volumes": {"root": "rest"}}}
-        (lab.profiles / "fleet.yaml").write_text(f"""fleet: {{schema: 1, name: bare}}
+        (lab.profiles / "fleet.yaml").write_text(f"""fleet: {{schema: 1, name: bare, imagegen: 0.6.0}}
 release: {{version: 0.1.0, sequence: 1, epoch: 2026-01-01}}
 networks: {{lan: {{cidr: 10.77.0.0/24}}}}
 defaults: {json.dumps(defaults)}

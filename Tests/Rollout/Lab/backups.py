@@ -52,7 +52,7 @@ tasks:
   prepare: {when: before-rollout, run-as: root, environment: {DATA: {state: data}}, script: 'test -d "$DATA"'}
 """
 DATABASE = {
-    "fleet.yaml": """fleet: {schema: 1, name: shop, imagegen: 0.4.0}
+    "fleet.yaml": """fleet: {schema: 1, name: shop, imagegen: 0.6.0}
 release: {from: git}
 networks: {main: {names: dns}}
 defaults: {first-boot: {cluster-health: false}}

@@ -21,7 +21,7 @@ class Password(LabCase):
         lab = self.lab
         lab.sequence += 1
         (lab.profiles / "fleet.yaml").write_text(json.dumps({
-            "fleet": {"schema": 1, "name": "bare"},
+            "fleet": {"schema": 1, "name": "bare", "imagegen": "0.6.0"},
             "release": {"version": f"0.{lab.sequence}.0", "sequence": lab.sequence, "epoch": "2026-01-01"},
             "networks": {"lan": {"cidr": "10.77.0.0/24"}},
             "secrets": {"made": {"kind": "password", "per": "node"}} | ({"hash": {"kind": "given"}} if "hash" in str(setting) else {}),

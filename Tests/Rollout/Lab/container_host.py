@@ -32,20 +32,19 @@ class Containerd(BackupCase):
 
     def test_containers_survive_releases_and_end_at_shutdown(self):
         self.repository("")
-        self.write({"fleet.yaml": FLEET["fleet.yaml"].replace("0.5.0", "0.4.0"), "services/runtime.yaml": RUNTIME,
+        self.write({"fleet.yaml": FLEET["fleet.yaml"], "services/runtime.yaml": RUNTIME,
                     "nodes/web1.yaml": FLEET["nodes/web1.yaml"].replace("db, shop", "runtime")})
         retarget(self.profiles)
         self.type(f"{COMMIT}; imagegen init --backup; imagegen lab up")
-        self.assertIn("PR087", self.deploy("sed -i 's/runtime]/runtime, backup]/; s/# STOP: .*/STOP: runtime/' nodes/* services/*"))
+        self.deploy("sed -i 's/runtime]/runtime, backup]/; s/# STOP: .*/STOP: runtime/' nodes/* services/*")
         self.on(f"""install -D /bin/busybox /srv/root/bin/busybox; cat >/srv/root/database <<'END'\n{DATABASE}\nEND
             {RUN} -d /srv/root deaf /bin/busybox sleep 9999; {RUN} -d /srv/root database /bin/busybox sh /database""")
         containers = [line.split()[:2] for line in self.containers()]
         self.assertEqual(len(containers), 2)
-        for edit in "sed -i s/0.4.0/0.5.0/ fleet.yaml", "sed -i s/one/two/ services/runtime.yaml":
-            daemon = self.on("systemctl show -P MainPID runtime")
-            said = self.deploy(edit)
-            self.assertNotEqual(self.on("systemctl show -P MainPID runtime"), daemon)
-            self.assertEqual([line.split()[:2] for line in self.containers()], containers)
+        daemon = self.on("systemctl show -P MainPID runtime")
+        said = self.deploy("sed -i s/one/two/ services/runtime.yaml")
+        self.assertNotEqual(self.on("systemctl show -P MainPID runtime"), daemon)
+        self.assertEqual([line.split()[:2] for line in self.containers()], containers)
         self.assertIn("the containers of runtime.service keep running", said)
         self.assertIn("leaves the containers of runtime.service running", self.type("imagegen lab remove web1 --dry-run"))
         self.on(f"{RUN} --rm --cap-add CAP_SYS_MODULE /srv/root privileged /bin/busybox true")

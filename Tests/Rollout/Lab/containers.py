@@ -61,7 +61,7 @@ writes: [/srv/made, /srv/own]
 working-directory: /srv/made
 limits: {nofile: 2345}
 """
-FLEET = """fleet: {schema: 1, name: shop}
+FLEET = """fleet: {schema: 1, name: shop, imagegen: 0.6.0}
 release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
 networks: {main: {}}
 secrets: {token: {kind: hex32}}

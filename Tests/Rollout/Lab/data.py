@@ -63,11 +63,9 @@ class Guide(DataCase):
 
 
 class Slips(DataCase):
-    def test_1_an_earlier_fleet_is_warned(self):
+    def test_1_the_plan_refuses_a_move_without_the_data(self):
         self.place(web1="", web2="notes")
-        self.lab.edit("fleet.yaml", "imagegen: 0.4.0", "imagegen: 0.3.0")
-        self.addCleanup(self.lab.edit, "fleet.yaml", "imagegen: 0.3.0", "imagegen: 0.4.0")
-        self.assertIn("warning[RO130]", self.lab.run("imagegen deploy shop"))
+        self.assertIn("error[RO130]", self.lab.run("imagegen deploy shop", 1))
 
     def test_2_a_silent_node_may_have_the_data(self):
         self.lab.hosts("off", "web1")

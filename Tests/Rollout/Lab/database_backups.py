@@ -9,7 +9,7 @@ from lab import ROOT
 from projects import COMMIT
 
 FLEET = {
-    "fleet.yaml": """fleet: {schema: 1, name: shop, imagegen: 0.5.0}
+    "fleet.yaml": """fleet: {schema: 1, name: shop, imagegen: 0.6.0}
 release: {from: git}
 networks: {main: {names: dns}}
 defaults: {first-boot: {cluster-health: false}}

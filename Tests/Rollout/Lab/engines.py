@@ -50,13 +50,10 @@ def use_docker(test):
 
 
 class Dockerfile(ProjectCase):
-    def test_podman_builds_the_same_image_again(self):
+    def test_podman_builds_from_the_tracked_files(self):
         # This way of running RUN needs no control groups, which a test machine may not hand out.
         self.enterContext(unittest.mock.patch.dict(os.environ, BUILDAH_ISOLATION="chroot"))
         self.builds_what_init_has_written_from_the_tracked_files_alone()
-        self.type("sed -i 's/imagegen: [0-9.]*/imagegen: 0.3.0/' profiles/shop/fleet.yaml")
-        first = self.type("imagegen build --quiet; cat out/.built/shop/*/*/index.json")
-        self.assertEqual(self.type("touch index.html; imagegen build --quiet --rebuild 2>/dev/null; cat out/.built/shop/*/*/index.json"), first.splitlines()[-1])
         self.a_failing_build_changes_nothing()
 
     def test_docker_builds_it_too(self):

@@ -45,7 +45,7 @@ class Hosts:
         self.key = directory / "out/.lab/ssh/lab_key"
         self.nodes.mkdir(parents=True)
         (self.nodes.parent / "fleet.yaml").write_text(json.dumps({
-            "fleet": {"schema": 1, "name": "hosts"}, "release": {"version": "0.1.0", "sequence": 1, "epoch": "2026-01-01"},
+            "fleet": {"schema": 1, "name": "hosts", "imagegen": "0.6.0"}, "release": {"version": "0.1.0", "sequence": 1, "epoch": "2026-01-01"},
             "networks": {"lan": {"cidr": network, "names": "hosts-file"}},
             "defaults": {"target": {"distribution": "debian", "version": debian}}}))
         self.packages = [word for option, names in (("--preinstall", packages), ("--package", offered))

@@ -12,11 +12,10 @@ class Jobs(LabCase):
     def setUpClass(cls):
         super().setUpClass()
         lab = cls.lab
-        # As 0.1.0 ran it: a file of the release in a directory that the service writes to.
-        lab.edit("services/app.yaml", r"files:\n  config: \{", "user: app\nwrites: [/srv/app]\nfiles:\n  config: {path: /srv/app/app.toml, ")
+        lab.edit("services/app.yaml", r"files:\n  config: \{", "user: app\nwrites: [/srv/app]\nfiles:\n  config: {")
         lab.edit("services/store.yaml", r"sleep\}\}\n.*", "sh}}\ncommand: [{program: main}, -c, 'echo open; exec sleep infinity']")
         lab.pin()
-        cls.first = lab.deploy()
+        lab.deploy()
         lab.run("git init -q; git add profiles")
 
     def setUp(self):
@@ -24,10 +23,6 @@ class Jobs(LabCase):
 
     def processes(self, unit):
         return [self.lab.on(node, f"systemctl show --value -p InvocationID {unit}") for node in NODES]
-
-    def test_a_service_can_write_beside_a_file_of_its_release(self):
-        self.assertIn("warning[PR099]", self.first)
-        self.assertIn("info", self.lab.on("node01", "runuser -u app -- sh -c 'touch /srv/app/own && cat /srv/app/app.toml'"))
 
     def test_restart_changes_only_the_named_service_on_the_named_nodes(self):
         app, store = self.processes("app"), self.processes("store")

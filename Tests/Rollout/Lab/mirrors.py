@@ -59,7 +59,7 @@ class Guards(LabCase):
             return {"device": f"/dev/disk/by-id/virtio-{serial}", "serial": serial, "size": "8GiB"}
         access = {"authorized-keys": [(cls.lab.directory / "operator.pub").read_text().strip()]}
         (cls.lab.profiles / "fleet.yaml").write_text(json.dumps({
-            "fleet": {"schema": 1, "name": "bare"}, "release": {"version": "0.1.0", "sequence": 1, "epoch": "2026-01-01"},
+            "fleet": {"schema": 1, "name": "bare", "imagegen": "0.6.0"}, "release": {"version": "0.1.0", "sequence": 1, "epoch": "2026-01-01"},
             "networks": {"lan": {"cidr": "10.77.0.0/24"}},
             "defaults": {"target": target or {"distribution": "debian", "version": DEBIAN}, "access": access}
             | ({"disk": disk("one") | {"disks": {"second": disk("two")}} | layout} if layout else {})}))

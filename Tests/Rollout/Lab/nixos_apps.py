@@ -29,11 +29,6 @@ class AppCase(LabCase):
 
 
 class App(AppCase):
-    @classmethod
-    def setUpClass(cls):
-        super().setUpClass()
-        cls.lab.edit("fleet.yaml", "imagegen: 0.3.0", "imagegen: 0.5.0")
-
     def test_the_directory_becomes_one_link_and_a_task_has_the_path_of_its_service(self):
         self.lab.edit("services/shop.yaml", "tasks:", "tasks:\n  path: {script: 'echo $PATH'}")
         self.deploy("touch public/page")

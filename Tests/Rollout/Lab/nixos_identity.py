@@ -33,7 +33,7 @@ class SingleNodeCase(LabCase):
     def setUpClass(cls):
         super().setUpClass()
         lab = cls.lab
-        (lab.profiles / "fleet.yaml").write_text("""fleet: {schema: 1, name: bare}
+        (lab.profiles / "fleet.yaml").write_text("""fleet: {schema: 1, name: bare, imagegen: 0.6.0}
 release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
 networks: {lan: {cidr: 10.77.0.0/24}}
 secrets: {token: {kind: password}}

@@ -46,7 +46,7 @@ class OutageCase(unittest.TestCase):
         atexit.register(cls.doClassCleanups)
         signal.signal(signal.SIGTERM, signal.default_int_handler)
         lab = cls.lab = Lab(HERE / "fleets/bare", {NODE: ADDRESS}, cls.addClassCleanup, offered=("gunicorn",))
-        (lab.profiles / "fleet.yaml").write_text("""fleet: {schema: 1, name: bare, imagegen: 0.3.0}
+        (lab.profiles / "fleet.yaml").write_text("""fleet: {schema: 1, name: bare, imagegen: 0.6.0}
 release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
 networks: {lan: {cidr: 10.77.0.0/24}}
 secrets: {token: {kind: given}}
@@ -197,8 +197,6 @@ class Figures(OutageCase):
     """For `scripts/test bench`. A client that keeps its connection needs gunicorn's threads."""
 
     def test_failed_requests_by_key_and_release(self):
-        fleet = self.lab.profiles / "fleet.yaml"
-        fleet.write_text(fleet.read_text().replace("imagegen: 0.3.0", "imagegen: 0.6.0"))
         releases = {"good": ({}, 0), "exits": ({"start": "raise OSError()"}, 1), "answers-500": ({"status": "500 Broken"}, 1)}
         failed = {}
         for name, keys in {"plain": {}, "seamless": {"try_first": True, "port": {"socket": True}}}.items():

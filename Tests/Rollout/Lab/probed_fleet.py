@@ -52,14 +52,13 @@ class ProbedCase(LabCase):
     def on(self, script, **how):
         return self.lab.on("node01", script, **how)
 
-    def declare(self, services, version="0.5.0"):
+    def declare(self, services):
         """Replaces the node's services, and returns the warnings and errors of `check` by service."""
         shutil.rmtree(self.lab.profiles / "services", ignore_errors=True)
         (self.lab.profiles / "services").mkdir()
         for name, service in services.items():
             (self.lab.profiles / f"services/{name}.yaml").write_text(json.dumps({"service": name} | service, indent=1))
         self.lab.edit("nodes/node01.yaml", r"services: .*", f"services: {json.dumps(list(services))}")
-        self.lab.edit("fleet.yaml", r"imagegen: [\d.]+", f"imagegen: {version}")
         findings = defaultdict(list)
         for finding in self.findings("check"):
             if finding["severity"] != "note":
@@ -80,11 +79,11 @@ class ProbedCase(LabCase):
         return {entry["SYSLOG_IDENTIFIER"]: entry["MESSAGE"].removeprefix("result: ")
                 for entry in entries if str(entry["MESSAGE"]).startswith("result: ")}
 
-    def observe(self, services, version="0.5.0"):
+    def observe(self, services):
         """Returns the findings and the probes' results, both by service."""
         # The journal cannot tell the unit of a process that has ended. A sandbox that cannot be set up must not fail the deploy.
         named = {name: service | {"unit": {"Service": {"SyslogIdentifier": name, "SuccessExitStatus": 226}}} for name, service in services.items()}
-        findings = self.declare(named, version)
+        findings = self.declare(named)
         results = self.deploy()
         return findings, {name: results.get(name, "not started") for name in services}
 

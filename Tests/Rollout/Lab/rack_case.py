@@ -92,7 +92,7 @@ class RackCase(LabCase):
         self.addCleanup(lab.end_commands)
         image = {"kernel": f"{lab.directory}/parts/image/bzImage", "modules": f"{lab.directory}/parts/initrd/lib/modules/6.12.0"}
         self.settings = {
-            "fleet": {"schema": 1, "name": "rack", "imagegen": "0.4.0"},
+            "fleet": {"schema": 1, "name": "rack", "imagegen": "0.6.0"},
             "release": {"version": "0.1.0", "sequence": 1, "epoch": "2026-01-01"},
             "networks": {"lan": {"cidr": NETWORK, "gateway": SERVER, "dns": [SERVER]}},
             "secrets": {"bmc": {"kind": "given"}},

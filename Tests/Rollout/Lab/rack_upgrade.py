@@ -71,6 +71,7 @@ class ArmedByFourthVersion(RackCase):
 
     def test_the_armed_machine_installs_itself_once_and_is_then_updated(self):
         lab, earlier = self.lab, programs(self.commit, "imagegen", "imagegen-install") / "imagegen"
+        self.settings["fleet"]["imagegen"] = "0.4.0"
         self.save()
         (lab.directory / "password").write_text(PASSWORD)
         lab.run(f"""{earlier} secrets set bmc --from $LAB/password; {earlier} publish rack --to pxe --server {SERVER}

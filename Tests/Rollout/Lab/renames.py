@@ -4,7 +4,7 @@ import re
 
 from lab import NODES, LabCase
 
-FLEET = """fleet: {schema: 1, name: bare}
+FLEET = """fleet: {schema: 1, name: bare, imagegen: 0.6.0}
 release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
 networks: {lan: {cidr: 10.77.0.0/24}}
 secrets: {data-key: {kind: key32, per: node}}

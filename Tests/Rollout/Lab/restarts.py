@@ -31,7 +31,7 @@ class OneHost(LabCase):
         """Writes the next release."""
         lab = cls.lab
         lab.sequence += 1
-        fleet = {"fleet": {"schema": 1, "name": lab.fleet}, "networks": {"lan": {"cidr": "10.77.0.0/24"}},
+        fleet = {"fleet": {"schema": 1, "name": lab.fleet, "imagegen": "0.6.0"}, "networks": {"lan": {"cidr": "10.77.0.0/24"}},
                  "release": {"version": f"0.{lab.sequence}.0", "sequence": lab.sequence, "epoch": "2026-01-01"},
                  "secrets": {name: {"kind": "hex32"} for name in secrets},
                  "defaults": {"target": {"distribution": "debian", "version": DEBIAN}, "services": list(services)}}

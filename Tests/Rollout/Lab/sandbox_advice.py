@@ -74,9 +74,6 @@ class AdviceCase(SandboxCase):
 
 
 class Daemons(AdviceCase):
-    # In this version, a service with `state` has no HOME.
-    fleet_version = "0.5.0"
-
     def test_check_and_deploy_both_give_java_the_preset_application(self):
         self.describe({"zk": yaml.safe_load(ZOOKEEPER)})
         self.assertEqual(advised_keys(self.imagegen("check")), "sandbox: {preset: application}")
@@ -93,7 +90,8 @@ class Daemons(AdviceCase):
         self.deploy()
 
     def test_caddy_gets_its_state_as_home(self):
-        self.assert_cured("proxy", yaml.safe_load(CADDY), "environment: {HOME: {state: data}}")
+        self.describe({"proxy": yaml.safe_load(CADDY)})
+        self.assertNotIn("HOME", self.deploy())
 
 
 class Files(AdviceCase):

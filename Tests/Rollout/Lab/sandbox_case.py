@@ -48,7 +48,6 @@ class SandboxCase(unittest.TestCase):
     """The tests of a class share their hosts."""
 
     nodes = ("n1",)
-    fleet_version = "0.6.0"
 
     @classmethod
     def setUpClass(cls) -> None:
@@ -76,7 +75,7 @@ class SandboxCase(unittest.TestCase):
         cls.services = services
         cls.sequence += 1
         documents = {"fleet.yaml": {
-            "fleet": {"schema": 1, "name": "f", "imagegen": cls.fleet_version},
+            "fleet": {"schema": 1, "name": "f", "imagegen": "0.6.0"},
             "release": {"version": f"0.{cls.sequence}.0", "sequence": cls.sequence, "epoch": "2026-01-01"},
             "networks": {"lan": {"cidr": "10.83.0.0/24"}},
             "defaults": {"target": {"distribution": "debian", "version": DEBIAN}, "firewall": False, "services": list(services)}}}

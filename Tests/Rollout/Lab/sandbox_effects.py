@@ -107,23 +107,21 @@ class Sandboxes(ProbedCase):
             touch /dev/probed; mount --bind /dev/zero /dev/probed; groupadd -f kvm; readlink /proc/1/ns/* >/etc/host-namespaces""")
 
     def judge(self, services, expected):
-        """Each service either gets its result, or `check` reports it and its advice leads to the result."""
-        findings, results = self.observe(services)
-        wrong, cures = [], {}
+        """Each service either gets its result, or `check` refuses it and its advice leads to the result."""
+        findings, cures = self.declare(services), {}
         for name, service in services.items():
-            reported = [finding for finding in findings[name] if finding["code"] == CANCELLED]
-            if (results[name] == expected[name]) == bool(reported):
-                wrong.append((name, service.get("writes"), service.get("sandbox"), results[name]))
-            elif reported:
-                cures[name + "-cured"] = self.cure(service, reported[0])
-        self.assertFalse(wrong)
+            for finding in [finding for finding in findings[name] if finding["code"] == CANCELLED][:1]:
+                cures[name + "-cured"] = self.cure(service, finding)
         self.assertTrue(cures)
-        self.assertEqual({name + "-cured" for name in with_errors(self.declare(services, "0.6.0"))}, set(cures))
+        self.assertEqual({name + "-cured" for name in with_errors(findings)}, set(cures))
+        accepted = {name: service for name, service in services.items() if name + "-cured" not in cures}
+        _, results = self.observe(accepted)
+        self.assertFalse([(accepted[name], result) for name, result in results.items() if result != expected[name]])
         for _ in range(2):
             for name, found in self.declare(cures).items():
                 for finding in [finding for finding in found if finding["code"] == CANCELLED][:1]:
                     cures[name] = self.cure(cures[name], finding)
-        _, results = self.observe(cures, "0.6.0")
+        _, results = self.observe(cures)
         self.assertFalse([(cures[name], result) for name, result in results.items() if result != expected[name.removesuffix("-cured")]])
 
     @staticmethod
@@ -149,10 +147,11 @@ class Sandboxes(ProbedCase):
 
     def test_shared_memory_outlives_a_service_only_with_a_user(self):
         case = Case({"RemoveIPC": "no"}, "share-memory")
-        findings, _ = self.observe({"removes": case.service(excepted=False, user="removes"), "keeps": case.service(user="keeps"),
-                                    "dynamic": case.service()})
-        self.assertEqual(self.on("systemctl stop removes keeps dynamic; ls /dev/shm | grep -xE 'removes|keeps|dynamic'"), "keeps")
+        services = {"removes": case.service(excepted=False, user="removes"), "keeps": case.service(user="keeps")}
+        findings = self.declare(services | {"dynamic": case.service()})
         self.assertEqual({name: found[0]["code"] for name, found in findings.items()}, {"dynamic": CANCELLED})
+        self.observe(services)
+        self.assertEqual(self.on("systemctl stop removes keeps; ls /dev/shm | grep -xE 'removes|keeps'"), "keeps")
 
     def test_root_gets_a_capability_from_either_list_and_may_gain_privileges(self):
         cases = {key.lower(): Case({f"{key}+": "CAP_CHOWN"}, "give-away") for key in ("AmbientCapabilities", "CapabilityBoundingSet")}
@@ -176,8 +175,8 @@ class Sandboxes(ProbedCase):
     def test_no_sandbox_needs_a_user(self):
         service = probing("write /tmp", sandbox={"preset": "none"})
         [finding] = self.declare({"bare": service})["bare"]
-        findings, results = self.observe({"bare": service, "cured": following(finding["help"], service)})
-        self.assertEqual((list(findings), results), (["bare"], {"bare": "False", "cured": "True"}))
+        findings, results = self.observe({"cured": following(finding["help"], service)})
+        self.assertEqual((list(findings), results), ([], {"cured": "True"}))
 
     def test_every_other_directive_loads(self):
         source = (ROOT / "Sources/Units/Hardening/SandboxDirectives.swift").read_text().split('"""')[1]
@@ -188,20 +187,17 @@ class Sandboxes(ProbedCase):
         self.assertEqual(self.verify_written_units(), [])
         self.assert_both_lints_agree()
 
-    def test_home_is_the_state_from_this_version(self):
+    def test_home_is_the_state(self):
         services = {"dynamic": probing("home"), "static": probing("home", user="static"), "as-root": probing("home", user="root"),
                     "own": probing("home", environment={"HOME": "/srv"}), "many": probing("home", instances=["one"]),
                     "housed": probing("home", user="housed", **{"working-directory": "/srv/open"})}
-        _, before = self.observe(services)
-        self.assertEqual([home for home in before.values() if home.startswith("/var/lib")], [])
-        _, after = self.observe({name: service | {"description": "again", "limits": {"nofile": 999}} for name, service in services.items()},
-                                "0.6.0")
-        self.assertEqual(after, {"dynamic": "/var/lib/dynamic", "static": "/var/lib/static", "as-root": "/root", "own": "/srv",
+        _, homes = self.observe(services)
+        self.assertEqual(homes, {"dynamic": "/var/lib/dynamic", "static": "/var/lib/static", "as-root": "/root", "own": "/srv",
                                  "many": "/var/lib/many/one", "housed": "/srv/open"})
 
     def test_state_is_executable_except_in_the_strictest_preset(self):
         _, results = self.observe({f"run-{preset}-{kind}": probing("execute", sandbox={"preset": preset}, **user)
-                                   for preset in ("network-daemon", "application", "none") for kind, user in USERS.items()}, "0.6.0")
+                                   for preset in ("network-daemon", "application", "none") for kind, user in USERS.items()})
         refused = [name for name, result in results.items() if result != "True"]
         self.assertEqual(refused, ["run-network-daemon-dynamic"] if self.debian == "13" else [])
 
@@ -211,12 +207,12 @@ class Sandboxes(ProbedCase):
             self.on(f"install -D /usr/bin/env /var/lib/private/{name}/env && chmod 700 /var/lib/private && ln -s private/{name} /var/lib/")
             service["program"]["env"] = {"path": f"/var/lib/{name}/env"}
             service["command"].insert(0, {"program": "env"})
-        findings = self.declare(services, "0.6.0")
+        findings = self.declare(services)
         self.assertEqual([found["code"] for name in services for found in findings[name]], ["PR172"] * 2 if self.debian == "13" else [])
         for alternative, name in enumerate(services):
             for finding in findings[name]:
                 services[name] = following(finding["help"].split(", or ")[alternative], services[name])
-        findings, results = self.observe(services, "0.6.0")
+        findings, results = self.observe(services)
         self.assertEqual((dict(findings), set(results.values())), ({}, {"0077"}))
 
 
@@ -227,13 +223,11 @@ class Debian12(Sandboxes):
 class Home(ProbedCase):
     offered = ("qbittorrent-nox",)
 
-    def test_a_program_that_needs_a_home_starts_from_this_version(self):
+    def test_a_program_that_needs_a_home_starts(self):
         service = {"packages": ["qbittorrent-nox"], "program": {"client": {"path": "/usr/bin/qbittorrent-nox"}},
                    "command": [{"program": "client"}, "--webui-port=8080"], "user": "torrent", "state": {"data": "1GiB"},
                    "ports": {"web": {"tcp": 8080, "from": ["peers"]}}, "sandbox": {"preset": "application"},
                    "health": {"ready": {"tcp": "web"}}}
         self.declare({"torrent": service})
-        self.assertIn("RO020", self.lab.deploy(status=1))
-        self.declare({"torrent": service}, "0.6.0")
         self.deploy()
         self.assertIn(".config", self.on("ls -A /var/lib/torrent").split())

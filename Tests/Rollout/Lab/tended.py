@@ -60,9 +60,6 @@ class Tended(LabCase):
         self.assertEqual(json.loads(said)["nodes"][0]["tasks"][0]["result"], result)
 
     def test_1_needrestart_leaves_services_to_upgrade(self):
-        self.assertTrue(self.restarts(self.update_libc))
-        self.release("fleet.yaml", "imagegen: 0.3.0", "imagegen: 0.4.0")
-        self.lab.deploy()
         self.assertFalse(self.restarts(self.update_libc))
         self.assertIn("restart due: plain", self.lab.run("imagegen status"))
         self.assertTrue(self.restarts(lambda: self.lab.run("imagegen upgrade tended --yes")))

@@ -107,7 +107,7 @@ class Keys(ProbedCase):
                     wrong.append((key, form, name in reported))
         self.assertFalse(wrong)
         self.assert_both_lints_agree()
-        self.assertEqual(with_errors(self.declare(services, "0.6.0")), reported)
+        self.assertEqual(with_errors(self.declare(services)), reported)
 
     def test_3_the_advice_for_a_timer_and_a_socket_gives_the_variable(self):
         self.install_packages({"nightly": "timer", "listener": "socket"})
@@ -120,7 +120,7 @@ class Keys(ProbedCase):
             del service["existing-unit"]
             service[key] = value
         services["nightly"]["tasks"] = {"run": {"script": 'echo "$MARK" >/run/mark', "schedule": "yearly"}}
-        self.assertEqual(dict(self.declare(services, "0.6.0")), {})
+        self.assertEqual(dict(self.declare(services)), {})
         self.deploy()
         self.assertEqual(self.on("systemctl start nightly-run.service && cat /run/mark"), "hello")
         self.assertIn("MARK=hello", self.on("xargs -0 </proc/$(systemctl show -P MainPID listener.service)/environ"))
@@ -142,7 +142,7 @@ class ShippedUnit(ProbedCase):
     def declare_mount(self, name, directory, size):
         text = f"[Mount]\nWhat=none\nWhere=/srv/nas-media\nType=tmpfs\nOptions=size={size}\n"
         return self.declare({"media": {"existing-unit": name, "files": {"unit": {"path": f"{directory}/{name}", "text": text}}},
-                             "app": SLEEPER | {"user": "app", "requires": ["media"], "writes": ["/srv/nas-media"]}}, "0.6.0")
+                             "app": SLEEPER | {"user": "app", "requires": ["media"], "writes": ["/srv/nas-media"]}})
 
     def assert_app_sees(self, size):
         self.assertEqual(self.on("findmnt --task $(systemctl show -P MainPID app) -no SIZE /srv/nas-media | tail -n 1").strip(), size)

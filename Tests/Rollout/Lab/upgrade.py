@@ -13,6 +13,8 @@ from lab import NODES, ROOT, LabCase
 # The earlier versions do not know these keys of the example.
 WITHOUT_NEW_KEYS = """sed -i -E '/^ *(run-as|also-before):/d; s/ run-as: root,//' profiles/etcd/services/etcd.yaml
     sed -i -E 's/, imagegen: [0-9.]+//; /^ *firewall:/d' profiles/etcd/fleet.yaml"""
+# An earlier program refuses a fleet that names a later version.
+WITHOUT_VERSION = "sed -i -E 's/, imagegen: [0-9.]+//' profiles/shop/fleet.yaml"
 
 
 def programs(commit, *products):
@@ -128,7 +130,7 @@ class Trees(trees.SiteCase):
 
     def test_written_files_return_and_the_node_goes_back(self):
         lab, today = self.lab, self.lab.environment["IMAGEGEN"]
-        lab.run("rm -r out")
+        lab.run(f"rm -r out; {WITHOUT_VERSION}")
         lab.environment["IMAGEGEN"] = str(programs("0bc554ba", "imagegen", "imagegen-install") / "imagegen")
         first = self.release()
         self.there("echo lost >lib/lost; echo older >lib/ledger")
@@ -153,6 +155,7 @@ class Containers(LabCase):
         super().setUpClass()
         lab = cls.lab
         cls.former = str(programs(cls.commit, "imagegen", "imagegen-install") / "imagegen")
+        lab.run(WITHOUT_VERSION)
         lab.run(r"""cd profiles/shop; rm nodes/web[234].yaml services/*; echo 'first-boot: {enable: false}' >>nodes/web1.yaml
             sed -i 's/web, queue/app, store/; $a secrets: {token: {kind: hex32}}' fleet.yaml""")
         for name, text in ("app", containers.APP), ("store", containers.STORE):

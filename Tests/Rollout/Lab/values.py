@@ -28,7 +28,7 @@ class ValuesCase(LabCase):
     @classmethod
     def write(cls, defaults):
         lab = cls.lab
-        (lab.profiles / "fleet.yaml").write_text(f"""fleet: {{schema: 1, name: bare}}
+        (lab.profiles / "fleet.yaml").write_text(f"""fleet: {{schema: 1, name: bare, imagegen: 0.6.0}}
 release: {{version: 0.1.0, sequence: 1, epoch: 2026-01-01}}
 networks: {{lan: {{cidr: 10.77.0.0/24}}}}
 secrets:

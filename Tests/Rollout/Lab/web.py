@@ -96,7 +96,7 @@ class Steps(ShopCase):
     def test_an_address_that_the_machine_lacks_is_noticed(self):
         self.release("nodes/web4.yaml", "public: 10.77.0.14", "public: 10.77.0.24")
         self.addCleanup(self.lab.edit, "nodes/web4.yaml", "public: 10.77.0.24", "public: 10.77.0.14")
-        self.assertIn("warning[RO161]: web4 does not have address 10.77.0.24", self.lab.run("imagegen deploy web4"))
+        self.assertIn("error[RO161]: web4 does not have address 10.77.0.24", self.lab.run("imagegen deploy web4", 1))
 
     def test_new_firewall_rules_restart_nothing_and_never_open_the_port_of_the_peers(self):
         before = self.starts("web") | self.starts("queue")

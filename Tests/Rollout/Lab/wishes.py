@@ -236,7 +236,7 @@ class Wish:
                     "sysctl": self.settings | ({"net.ipv4.tcp_syn_retries": 1000} if self.flaw == "sysctl" else {}),
                     "access": {"admins": {name: [keys[name]] for name in self["admins"]}}}
         (directory / "fleet.yaml").write_text(json.dumps({
-            "fleet": {"schema": 1, "name": directory.name, "imagegen": "0.4.0"},
+            "fleet": {"schema": 1, "name": directory.name, "imagegen": "0.6.0"},
             "networks": {"lan": {"cidr": "10.77.0.0/24", "names": self["names"]}},
             "release": {"version": f"0.{sequence}.0", "sequence": sequence, "epoch": "2026-01-01"},
             "secrets": {"token": {"kind": "given"}}, "defaults": defaults}, indent=1))

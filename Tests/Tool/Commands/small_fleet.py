@@ -20,8 +20,8 @@ class SmallFleetCase(ProjectCase):
         self.profiles.mkdir()
         self.write_fleet()
 
-    def write_fleet(self, defaults: str = DEBIAN, version: str = "0.5.0") -> None:
-        (self.profiles / "fleet.yaml").write_text(f"""fleet: {{schema: 1, name: shop, imagegen: {version}}}
+    def write_fleet(self, defaults: str = DEBIAN) -> None:
+        (self.profiles / "fleet.yaml").write_text(f"""fleet: {{schema: 1, name: shop, imagegen: 0.6.0}}
 release: {{version: 0.1.0, sequence: 1, epoch: 2026-01-01}}
 networks: {{lan: {{cidr: 10.10.0.0/24}}}}
 defaults: {{{defaults}}}

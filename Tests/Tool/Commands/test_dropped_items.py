@@ -29,11 +29,6 @@ class DroppedItems(SmallFleetCase):
             self.write("role", "monitored", f"{key} [exporter]")
             self.assertEqual((self.dropped(), self.services()), ([], services))
 
-    def test_an_earlier_fleet_gets_a_warning_and_the_same_merge(self):
-        self.write_fleet(version="0.4.0")
-        self.assertEqual([found["severity"] for found in self.findings("PR147")], ["warning"])
-        self.assertEqual(self.services(), ["exporter"])
-
     def test_a_dropped_ssh_key_gets_a_note(self):
         first, second = (self.type(f"ssh-keygen -q -t ed25519 -N '' -C {name} -f {name}; cat {name}.pub").strip() for name in "ab")
         self.write("role", "web", f"access: {{authorized-keys=: [{first}]}}")
@@ -68,7 +63,7 @@ class DroppedItems(SmallFleetCase):
         self.write_fleet(DEBIAN + ", services: [web]")
         self.write_node("")
         self.type("cd profiles; mv shop base; mkdir shop; mv base/nodes shop; sed -i s/shop/base/ base/fleet.yaml")
-        (self.profiles / "fleet.yaml").write_text("fleet: {schema: 1, name: shop}\nuses: ../base\ndefaults: {services: [exporter]}\n")
+        (self.profiles / "fleet.yaml").write_text("fleet: {schema: 1, name: shop, imagegen: 0.6.0}\nuses: ../base\ndefaults: {services: [exporter]}\n")
         self.assertEqual(self.dropped(), ["web"])
 
     def test_a_misplaced_replacement_is_refused(self):

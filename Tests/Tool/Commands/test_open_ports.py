@@ -78,7 +78,7 @@ ports: {{http: {{tcp: 8000, {port}}}}}
                                 ("--app serve --port 8000 --domain shop.my.example", {"tcp dport { 2019, 8000 }"})):
             with self.subTest(options):
                 output = self.type(f"cd app; git clean -qfdx; imagegen init profiles/shop {options}; imagegen check; imagegen build --all")
-                self.assertNotRegex(output, "FL114|PR147|PR148")
+                self.assertNotRegex(output, "FL114|PR147")
                 rules = self.type("cat app/out/shop/*/files/etc/imagegen/firewall.nft")
                 self.assertIn("policy accept", rules)
                 self.assertEqual(set(re.findall(r"(\S.*) drop", rules)), closed)

@@ -17,7 +17,7 @@ class Bases(ProjectCase):
         self.type("""imagegen secrets shop; imagegen build shop
             cd profiles; cp -r shop base; rm -r base/nodes base/secret-store.id; sed -i 's/name: shop/name: base/' base/fleet.yaml
             find shop -mindepth 1 -maxdepth 1 ! -name nodes ! -name secret-store.id -exec rm -r {} +
-            printf 'fleet: {schema: 1, name: shop}\\nuses: ../base\\n' >shop/fleet.yaml""")
+            printf 'fleet: {schema: 1, name: shop, imagegen: 0.6.0}\\nuses: ../base\\n' >shop/fleet.yaml""")
 
     def test_a_fleet_whose_description_moves_to_a_base_stays_the_only_one_and_the_same(self):
         self.type("imagegen diff --fail-on reload")
@@ -71,30 +71,21 @@ class Warnings(ProjectCase):
                     self.assertLessEqual(checked, offline)
 
 
-class EarlierProfiles(ProjectCase):
+class MisplacedPaths(ProjectCase):
     def add(self, text):
         with (self.profiles / "services/app.yaml").open("a") as service:
             service.write(text + "\n")
 
-    def assert_warns_until_the_fleet_names_the_version(self, code):
-        self.assertIn(f"warning[{code}]", self.type("imagegen build shop"))
-        self.edit("fleet.yaml", "name: shop", "name: shop, imagegen: 0.1.0")
-        self.assertIn(f"warning[{code}]", self.type("imagegen build shop"))
-        self.edit("fleet.yaml", "imagegen: 0.1.0", "imagegen: 0.2.0")
-        self.assertIn(f"error[{code}]", self.type("imagegen build shop", 1))
-
     def test_a_path_under_the_name_of_a_password(self):
         self.add("environment: {PASSWORD: {secret: token}}")
-        self.assert_warns_until_the_fleet_names_the_version("PR102")
+        self.assertIn("error[PR102]", self.type("imagegen build shop", 1))
 
     def test_a_path_that_is_filled_into_a_text_in_place_of_a_password(self):
         wrong = ["requirepass $X", "define('DB_PASSWORD', '$X');", "url = postgres://app:$X@db/app"]
         right = ["password_file = $X", "password = <$X", "TOKEN=$(cat $X)", "# the secret $X"]
         text = "\\n".join(wrong + right)
         self.edit("services/app.yaml", "config: {toml", f'other: {{text: "{text}", fill: {{"$X": {{secret: token}}}}}}\n  config: {{toml')
-        self.edit("fleet.yaml", "name: shop", "name: shop, imagegen: 0.3.0")
-        self.assertEqual(self.type("imagegen check").count("warning[PR102]"), len(wrong))
-        self.edit("fleet.yaml", "imagegen: 0.3.0", "imagegen: 0.4.0")
+        self.assertEqual(self.type("imagegen check", 1).count("error[PR102]"), len(wrong))
         self.assertIn("write {secret-value: token}", self.type("imagegen check", 1))
         self.edit("services/app.yaml", '"$X": {secret:', '"$X": {secret-value:')
         self.add("user: app")
@@ -103,11 +94,9 @@ class EarlierProfiles(ProjectCase):
     def test_a_file_in_a_directory_that_the_service_writes_to(self):
         self.edit("services/app.yaml", "config: {toml", "config: {path: /srv/app/app.toml, toml")
         self.add("user: app\nwrites: [/srv/app]")
-        self.assert_warns_until_the_fleet_names_the_version("PR099")
-        self.assertIn("d /srv/app 0750 app app", self.type("cat out/shop/node01/files/etc/tmpfiles.d/*"))
+        self.assertIn("error[PR099]", self.type("imagegen build shop", 1))
 
     def test_what_plainly_takes_a_path_is_left_alone(self):
-        self.edit("fleet.yaml", "name: shop", "name: shop, imagegen: 0.2.0")
         self.edit("services/store.yaml", "infinity", "--private-key, {key: peer}, --secret-key, {key: peer}")
         self.edit("services/app.yaml", "infinity", "--askpass, {secret: token}, --authrpc.jwtsecret, {secret: token}")
         self.add("environment: {SSH_PRIVATE_KEY: {secret: token}}")

@@ -6,8 +6,8 @@ from small_fleet import DEBIAN, INPUTS, MACHINE, SmallFleetCase
 
 
 class SSHPort(SmallFleetCase):
-    def write_site(self, defaults, port, version="0.6.0", node=""):
-        self.write_fleet(defaults + ", firewall: true", version)
+    def write_site(self, defaults, port, node=""):
+        self.write_fleet(defaults + ", firewall: true")
         self.edit("fleet.yaml", "24}}", "24}, mesh: {cidr: 10.21.0.0/24, managed: false}}\n" + INPUTS)
         self.write("service", "ssh", f"existing-unit: sshd.service\nports: {{ssh: {{tcp: 22, {port}}}}}")
         self.write("node", "n1", "addresses: {lan: 10.10.0.11, mesh: 10.21.0.1}\nservices: [ssh]\n" + node)
@@ -34,12 +34,8 @@ class SSHPort(SmallFleetCase):
             self.write_site(DEBIAN, port, node=node)
             self.assertEqual(len(self.findings("FL134")), count, (port, node))
 
-    def test_an_older_nixos_fleet_keeps_its_open_port_with_a_warning(self):
+    def test_nixos_does_not_open_a_restricted_port_to_everyone(self):
         configuration = self.path / "out/shop/flake/nodes/n1/configuration.nix"
-        self.write_site(MACHINE, "from: [peers]", version="0.5.0")
-        self.assertRegex(self.type("imagegen build n1"), r"(?s)FL114.*NixOS opens it to everyone.*set `imagegen: 0.6.0`")
-        self.assertNotIn("openFirewall", configuration.read_text())
-        self.assertIn("nothing: NixOS opens it for sshd", (self.path / "out/shop/n1/report/index.html").read_text())
         self.write_site(MACHINE, "from: [peers]")
         self.assertNotIn("FL114", self.type("imagegen build n1"))
         self.assertIn("openFirewall = false", configuration.read_text())

@@ -145,7 +145,7 @@ async def test_a_fleet_needs_no_folder_and_may_use_the_one_beside_it(unstarted):
     editor = unstarted
     await editor.start(folder=None)
     editor.add_fleet("fleets/lab")
-    editor.write("fleets/big/fleet.yaml", "fleet: {schema: 1, name: big}\nuses: ../lab\n")
+    editor.write("fleets/big/fleet.yaml", "fleet: {schema: 1, name: big, imagegen: 0.6.0}\nuses: ../lab\n")
     editor.type("fleets/big/nodes/node04.yaml", "node: node04\nroles: [server]\nservcies: []\n")
     assert "servcies" in (await editor.findings("fleets/big/nodes/node04.yaml"))[0].message
     assert await editor.definition("fleets/big/nodes/node04.yaml", "[s|erver") == ["fleets/lab/roles/server.yaml"]

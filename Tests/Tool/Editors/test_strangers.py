@@ -60,7 +60,7 @@ async def test_an_open_link_is_linted_without_its_neighbours(editor, outside):
 
 async def test_a_fleet_cannot_use_one_outside(editor, outside):
     (outside / "fleet.yaml").write_text("confidential: 1\n")
-    editor.type("lab/fleet.yaml", "fleet: {schema: 1, name: lab}\nuses: ../../outside\n")
+    editor.type("lab/fleet.yaml", "fleet: {schema: 1, name: lab, imagegen: 0.6.0}\nuses: ../../outside\n")
     assert await editor.findings("lab/fleet.yaml") and "confidential" not in everything_shown(editor)
 
 

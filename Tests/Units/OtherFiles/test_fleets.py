@@ -8,7 +8,7 @@ from xml.etree import ElementTree
 
 from linter import REPOSITORY, LintCase
 
-FLEET = """fleet: {schema: 1, name: shop, imagegen: 0.5.0}
+FLEET = """fleet: {schema: 1, name: shop, imagegen: 0.6.0}
 release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
 networks: {lan: {cidr: 10.0.0.0/16}}
 defaults:
@@ -136,12 +136,10 @@ class ExistingUnits(FleetCase):
     def existing(name, unit, lines=""):
         return {f"profiles/shop/services/{name}.yaml": f"service: {name}\nexisting-unit: {unit}\n{lines}"}
 
-    def test_a_mistake_in_a_drop_in_is_an_error_once_the_fleet_opts_in(self):
-        for version, severity, status in [("0.5.0", "error", 1), ("0.4.0", "warning", 0)]:
-            files = fleet() | self.existing("web", "haproxy.service", "unit: {Service: {Restrat: always}}\n")
-            self.write(files | {"profiles/shop/fleet.yaml": FLEET.replace("0.5.0", version)})
-            for command in ("lint --all", "lint --node n0001", "check", "build"):
-                self.assertRegex(self.run_with_status(status, *command.split()), rf"web.yaml:3:\d+: {severity}\[SY001\]")
+    def test_a_mistake_in_a_drop_in_is_an_error(self):
+        self.write(fleet() | self.existing("web", "haproxy.service", "unit: {Service: {Restrat: always}}\n"))
+        for command in ("lint --all", "lint --node n0001", "check", "build"):
+            self.assertRegex(self.run_with_status(1, *command.split()), r"web.yaml:3:\d+: error\[SY001\]")
 
     def test_drop_ins_close_a_cycle_on_one_node(self):
         files = fleet() | self.existing("web", "haproxy.service", "unit: {Unit: {After: keepalived.service}}\n")
@@ -238,11 +236,11 @@ class AcceptedFindings(FleetCase):
         self.assertIn("error[DK009]", self.run_with_status(1, "lint", "--all", "--baseline", "known.json", "--write-baseline"))
         self.assertIn("LC012", (self.top / "known.json").read_text())
 
-    def test_a_secret_is_protected_where_the_fleets_version_makes_that_a_warning(self):
-        earlier = FLEET.replace("0.5.0", "0.1.0") + "secrets: {db: {kind: given}}\n"
+    def test_an_error_that_protects_a_secret_is_always_shown(self):
+        profile = FLEET + "secrets: {db: {kind: given}}\n"
         lines = "credentials: {db: {secret: db}}\nenvironment: {DB_PASSWORD: {secret: db}}\n"
-        self.write(fleet(lines) | {"profiles/shop/fleet.yaml": earlier})
-        self.assert_always_shown("PR102", "warning")
+        self.write(fleet(lines) | {"profiles/shop/fleet.yaml": profile})
+        self.assert_always_shown("PR102", "error")
         self.assertIn("Always shown", self.run_with_status(0, "explain", "PR102"))
 
     def test_a_kernel_module_is_only_a_note(self):

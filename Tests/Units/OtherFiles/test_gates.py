@@ -43,7 +43,7 @@ class FailOnCycle(LintCase):
 
     def test_check_fails_for_a_cycle_in_a_fleet(self):
         self.write({
-            "profiles/shop/fleet.yaml": "fleet: {schema: 1, name: shop}\nrelease: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}\n"
+            "profiles/shop/fleet.yaml": "fleet: {schema: 1, name: shop, imagegen: 0.6.0}\nrelease: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}\n"
                                         "networks: {lan: {cidr: 192.0.2.0/24}}\ndefaults: {target: {distribution: debian, version: '12'}}\n",
             "profiles/shop/nodes/web1.yaml": "node: web1\naddresses: {lan: 192.0.2.1}\nservices: [web]\n"})
         service = "service: web\nprogram: {main: {path: /usr/bin/web}}\ncommand: [{program: main}]\nunit: {Unit: {After: %s}}\n"

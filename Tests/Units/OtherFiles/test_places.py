@@ -242,16 +242,12 @@ class Builds(LintCase):
         self.fleet("# imagegen: ignore[TF006] from backports\\nd$ /a\\n")
         self.assertNotIn("TF006", self.codes("--node", "homer"))
 
-    def test_a_new_error_is_a_warning_until_the_fleet_names_this_version(self):
+    def test_a_path_twice_and_an_invalid_value_stop_the_check(self):
         self.fleet("d /a 0755\\nd /a 0700\\n")
         self.write({self.SERVICE: (self.top / self.SERVICE).read_text() + "unit: {Service: {MemoryHigh: '0'}}\n"}, fresh=False)
-        fleet = self.top / "profiles/unibus/fleet.yaml"
-        text = fleet.read_text()
-        for version, status, severity in ("", 0, "warning"), ("imagegen: 0.2.0, ", 0, "warning"), ("imagegen: 0.3.0, ", 1, "error"):
-            fleet.write_text(re.sub(r", imagegen: [\d.]+", "", text).replace("schema: 1, ", "schema: 1, " + version))
-            done = self.imagegen("check", "homer", "--format", "json")
-            found = {(one["code"], one["severity"]) for one in json.loads(done.stdout)["diagnostics"]}
-            self.assertEqual((done.returncode, {("TF010", severity), ("SY013", severity)} - found), (status, set()), found)
+        done = self.imagegen("check", "homer", "--format", "json")
+        found = {(one["code"], one["severity"]) for one in json.loads(done.stdout)["diagnostics"]}
+        self.assertEqual((done.returncode, {("TF010", "error"), ("SY013", "error")} - found), (1, set()), found)
 
     def test_a_task_whose_script_is_one_word_is_quiet(self):
         tasks = "\ntasks:\n  report: {schedule: daily, script: report.py}\n"

@@ -4,7 +4,7 @@ import subprocess
 
 from linter import LintCase
 from systemds import Systemd
-from test_fleets import FLEET, fleet
+from test_fleets import fleet
 
 TYPES = ("automount", "mount", "path", "service", "slice", "socket", "swap", "timer")
 
@@ -35,9 +35,8 @@ class Sections(LintCase):
         self.assertIn("Description=A\nStartLimitIntervalSec=60\nStartLimitBurst=3\n[Service]", text)
         self.assertEqual(Systemd().verify({"a.service": text}), [])
 
-    def test_a_misplaced_start_limit_stops_only_a_fleet_of_this_version(self):
-        for version, status, severity in ("0.5.0", 0, "warning"), ("0.6.0", 1, "error"):
-            self.write(fleet("unit: {Install: {StartLimitBurst: 3}}\n") | {"profiles/shop/fleet.yaml": FLEET.replace("0.5.0", version)})
-            result = self.imagegen("check")
-            self.assertEqual(result.returncode, status, result.stderr)
-            self.assertIn(f"{severity}[SY003]", result.stdout + result.stderr)
+    def test_a_misplaced_start_limit_stops_the_check(self):
+        self.write(fleet("unit: {Install: {StartLimitBurst: 3}}\n"))
+        result = self.imagegen("check")
+        self.assertEqual(result.returncode, 1, result.stderr)
+        self.assertIn("error[SY003]", result.stdout + result.stderr)

@@ -14,11 +14,11 @@ COMMANDS = (["lint", "--all"], ["lint", "--node", "n0001"], ["check"], ["build",
 
 
 class ShippedUnits(FleetCase):
-    def ship(self, path, text, lines="", version="0.6.0", web_lines="", **file_keys):
+    def ship(self, path, text, lines="", web_lines="", **file_keys):
         """Writes a fleet in which the service `share` has one file."""
         files = json.dumps({"unit": {"path": path, "text": text} | file_keys})
         self.write(fleet(web_lines, node_count=1) | {
-            "profiles/shop/fleet.yaml": FLEET.replace("0.5.0", version).replace("[web]", "[web, share]"),
+            "profiles/shop/fleet.yaml": FLEET.replace("[web]", "[web, share]"),
             SHARE: f"service: share\nfiles: {files}\n{lines}"})
 
     def test_a_misspelt_directive_is_found_in_every_directory_that_systemd_reads(self):
@@ -34,12 +34,11 @@ class ShippedUnits(FleetCase):
                     self.assertEqual((error["file"], error["line"], error["severity"]), (SHARE, 2, "error"))
                     self.assertIn(f"line {len(text.splitlines())} of {directory}/{name}: ", error["message"])
 
-    def test_the_mistake_stops_only_a_fleet_of_this_version(self):
-        for version, status, severity in ("0.5.0", 0, "warning"), ("0.6.0", 1, "error"):
-            self.ship("/usr/local/lib/systemd/system/srv-media.mount", MOUNT + "Optoins=ro\n", version=version)
-            for command in COMMANDS:
-                with self.subTest(version=version, command=command):
-                    self.assertEqual(len(re.findall(rf"{severity}\[SY\d+\].*Optoins", self.run_with_status(status, *command))), 1)
+    def test_the_mistake_stops_every_command(self):
+        self.ship("/usr/local/lib/systemd/system/srv-media.mount", MOUNT + "Optoins=ro\n")
+        for command in COMMANDS:
+            with self.subTest(command=command):
+                self.assertEqual(len(re.findall(r"error\[SY\d+\].*Optoins", self.run_with_status(1, *command))), 1)
 
     def test_correct_files_get_no_finding_and_are_counted(self):
         self.ship(UNIT_PATH, MOUNT, EXISTING_UNIT, web_lines="user: web\nrequires: [share]\nwrites: [/srv/media]\n")

@@ -1,5 +1,5 @@
-"""Values that systemd ignores, and that imagegen 0.5.0 accepted."""
-from test_fleets import FLEET, FleetCase, fleet
+"""Values that systemd ignores."""
+from test_fleets import FleetCase, fleet
 
 LINES = {
     "SY013": "unit: {Service: {MemoryLow: 150%}}\n",
@@ -9,11 +9,10 @@ LINES = {
 
 
 class StricterValues(FleetCase):
-    def test_they_stop_only_a_fleet_of_this_version(self):
+    def test_they_stop_the_check(self):
         for code, lines in LINES.items():
-            for version, status, severity in ("0.5.0", 0, "warning"), ("0.6.0", 1, "error"):
-                with self.subTest(code, version=version):
-                    self.write(fleet(lines) | {"profiles/shop/fleet.yaml": FLEET.replace("0.5.0", version)})
-                    result = self.imagegen("check")
-                    self.assertEqual(result.returncode, status, result.stderr)
-                    self.assertIn(f"{severity}[{code}]", result.stdout + result.stderr)
+            with self.subTest(code):
+                self.write(fleet(lines))
+                result = self.imagegen("check")
+                self.assertEqual(result.returncode, 1, result.stderr)
+                self.assertIn(f"error[{code}]", result.stdout + result.stderr)

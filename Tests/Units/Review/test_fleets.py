@@ -19,7 +19,7 @@ class Sources(ReviewCase):
 
     files: ClassVar = {
         "app/server.py": "#!/usr/bin/python3\n",
-        "profiles/shop/fleet.yaml": "fleet: {schema: 1, name: shop}\nrelease: {from: git}\nnetworks: {lan: {cidr: 10.1.0.0/24}}\n"
+        "profiles/shop/fleet.yaml": "fleet: {schema: 1, name: shop, imagegen: 0.6.0}\nrelease: {from: git}\nnetworks: {lan: {cidr: 10.1.0.0/24}}\n"
                                     "defaults: {target: {distribution: debian, version: '12'}}\n",
         SERVICE: "service: shop\nprogram: {server: {source: ../../app, executable: server.py}}\ncommand: [{program: server}]\n"
                  "ports: {http: {tcp: 8000}}\n",
@@ -37,7 +37,7 @@ class Sources(ReviewCase):
 
     def test_a_base_is_reviewed_with_the_fleets_that_use_it(self):
         self.user.run("cd profiles; mkdir base; git mv shop/fleet.yaml shop/services base")
-        self.write({"profiles/shop/fleet.yaml": "fleet: {schema: 1, name: shop}\nuses: ../base\n"})
+        self.write({"profiles/shop/fleet.yaml": "fleet: {schema: 1, name: shop, imagegen: 0.6.0}\nuses: ../base\n"})
         self.assertEqual(self.user.run("imagegen review main --fail-on restart --fail-on error"), "")
         self.settle()
         self.edit("profiles/base/services/shop.yaml", "ports:", "environment: {MODE: new}\nports:")
@@ -173,7 +173,7 @@ class NixOS(ReviewCase):
         self.assertTrue(any(trace.exists() for trace in self.traces))
 
     def test_a_fleet_with_its_own_flake_is_named(self):
-        self.write({"flake.nix": "{ outputs = _: { }; }\n", "profiles/own/fleet.yaml": "fleet: {schema: 1, name: own}\nflake: ../..\n",
+        self.write({"flake.nix": "{ outputs = _: { }; }\n", "profiles/own/fleet.yaml": "fleet: {schema: 1, name: own, imagegen: 0.6.0}\nflake: ../..\n",
                     "profiles/own/nodes/a.yaml": "node: a\naccess: {ssh: a.example.org}\n"})
         self.assertIn("- own/a: added to the fleet", self.lines())
         self.settle()

@@ -17,7 +17,7 @@ struct SandboxSuspectTests {
     defer { try? HostFile.removeTree(directory) }
     let files = [
       "fleet.yaml": """
-      fleet: {schema: 1, name: f, imagegen: 0.5.0}
+      fleet: {schema: 1, name: f, imagegen: 0.6.0}
       release: {version: 1.0.0, sequence: 1, epoch: 2026-01-01}
       networks: {lan: {cidr: 10.1.0.0/24}}
       """,

@@ -119,7 +119,7 @@ def make_fleet(key: Key, text: str, target: str, directory: str) -> Tree:
         roles.append(text)
     if not re.search(r"(?m)^fleet:", fleet):
         # Fleets in one directory need different names. The others keep the name of the secret store.
-        fleet += f"fleet: {{schema: 1, name: {directory.removeprefix('invalid/') if 'invalid/' in directory else 'base'}}}\n"
+        fleet += f"fleet: {{schema: 1, name: {directory.removeprefix('invalid/') if 'invalid/' in directory else 'base'}, imagegen: 0.6.0}}\n"
     files["fleet.yaml"] = fleet
     roles.insert(0, TABLES["targets"][target])
     files |= {f"roles/layer-{index}.yaml": f"role: layer-{index}\n{settings}\n" for index, settings in enumerate(roles)}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../../../profiles/imagegen.schema.json
 # disko's examples as profiles: a node for each that profiles can say, with the example's name.
-fleet: {schema: 1, name: disko-examples, domain: disks.internal, formed: false}
+fleet: {schema: 1, name: disko-examples, domain: disks.internal, formed: false, imagegen: 0.6.0}
 release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
 networks:
   lan: {cidr: 10.39.0.0/24, gateway: 10.39.0.1, dns: [10.39.0.1], ntp: [10.39.0.1], names: hosts-file}

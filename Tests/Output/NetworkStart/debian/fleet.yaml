@@ -1,5 +1,5 @@
 # The nodes of NixEvaluation/networks as Debian hosts that leave their network to the profile.
-fleet: {schema: 1, name: started, domain: net.internal, formed: false}
+fleet: {schema: 1, name: started, domain: net.internal, formed: false, imagegen: 0.6.0}
 uses: ../../NixEvaluation/networks
 release: {version: 0.1.0, sequence: 1, epoch: 2025-12-12}
 

@@ -1,5 +1,5 @@
 # Networks as hosters, racks and homes have them, and the machines in them: each node is one that must come up.
-fleet: {schema: 1, name: networks, domain: net.internal, formed: false}
+fleet: {schema: 1, name: networks, domain: net.internal, formed: false, imagegen: 0.6.0}
 release: {version: 0.1.0, sequence: 1, epoch: 2025-12-12}
 
 networks:

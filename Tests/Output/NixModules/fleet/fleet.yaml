@@ -1,4 +1,4 @@
-fleet: {schema: 1, name: parts, domain: example.internal}
+fleet: {schema: 1, name: parts, domain: example.internal, imagegen: 0.6.0}
 release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
 networks:
   lan: {cidr: 10.20.0.0/24, gateway: 10.20.0.1, dns: [10.20.0.1]}

@@ -1,4 +1,4 @@
-fleet: {schema: 1, name: lab, domain: lab.internal, formed: false}
+fleet: {schema: 1, name: lab, domain: lab.internal, formed: false, imagegen: 0.6.0}
 release: {version: 1.0.0, sequence: 1, epoch: 2025-12-12}
 networks:
   lan: {cidr: 10.1.0.0/24, gateway: 10.1.0.1, dns: [10.1.0.1], names: hosts-file}

@@ -1,2 +1,2 @@
-fleet: {schema: 1, name: lab}
+fleet: {schema: 1, name: lab, imagegen: 0.6.0}
 flake: .

@@ -1,4 +1,4 @@
-fleet: {schema: 1, name: moving, imagegen: 0.4.0}
+fleet: {schema: 1, name: moving, imagegen: 0.6.0}
 release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
 networks: {lan: {cidr: 10.77.0.0/24}}
 defaults:
