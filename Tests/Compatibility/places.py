@@ -10,8 +10,8 @@ import tempfile
 
 HERE = pathlib.Path(__file__).resolve().parent
 RECORDED = HERE / "recorded"
-# The commits that are recorded, oldest first. Each offers what those before it do.
-VERSIONS = ["f6bdaba", "79f002d6", "aad38e4a", "0bc554ba", "ba596261", "1e6b610a"]
+# The commit of 0.6.0. What its manual shows keeps working, so its record also has the results of command lines.
+PROMISED = "1f426925"
 PATIENCE = 120  # seconds for one command line
 # The programs wait for the disk whenever they write, and a busy disk takes longer than all the rest.
 MEMORY = "/dev/shm"
@@ -22,9 +22,9 @@ def programs_directory():
     return pathlib.Path(os.environ.get("IMAGEGEN", HERE.parents[1] / ".build/release/imagegen")).resolve().parent
 
 
-def corrections(version):
-    """Differences from a version's record that are there because the recorded result was wrong."""
-    return list(json.loads((RECORDED / version / "corrected.json").read_text()))
+def corrections():
+    """The intended differences from the recorded results and the recorded surface."""
+    return list(json.loads((RECORDED / PROMISED / "corrected.json").read_text()))
 
 
 class Programs:
@@ -63,7 +63,6 @@ class Places:
     """Makes directories with a version's stored files and `units`, for the programs of a build."""
 
     def __init__(self, version, programs=None):
-        self.version = version
         self.build = tempfile.TemporaryDirectory(prefix="imagegen-")
         self.scratch = tempfile.TemporaryDirectory(prefix="imagegen-", dir=MEMORY)
         self.programs = Programs(programs or programs_directory(), self.build.name)

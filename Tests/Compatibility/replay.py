@@ -4,19 +4,16 @@ import concurrent.futures
 import os
 import re
 
-from places import HERE, VERSIONS
+from places import HERE
 from shapes import shape
 
 
-def parts(version):
-    """The lines of each part that a version has, by the part's name."""
+def parts():
+    """The lines of each part, by the part's name."""
     lines = {}
     for line in (HERE / "command-lines.txt").read_text().splitlines():
         if line.startswith("["):
-            name, _, first = line.strip("[]").partition(", since ")
-            part = []
-            if VERSIONS.index(first or VERSIONS[0]) <= VERSIONS.index(version):
-                lines[name] = part
+            part = lines[line.strip("[]")] = []
         elif line and not line.startswith("#"):
             if line in part:
                 raise ValueError(f"{line} is repeated: write it in another way, the record needs a name for each")
@@ -51,5 +48,5 @@ def result(status, output, errors):
 def replay(places):
     """Results of all command lines, by part and line."""
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        runs = {part: pool.submit(run_part, places, lines) for part, lines in parts(places.version).items()}
+        runs = {part: pool.submit(run_part, places, lines) for part, lines in parts().items()}
         return {part: run.result() for part, run in runs.items()}

@@ -9,9 +9,6 @@ from places import HERE
 # Words of zsh's _arguments: '(--jobs -j)--jobs=[help]:N:action' is an option, '*:NODE:action' an operand.
 OPTION = re.compile(r"(\*?)(?:\([^)]*\))?(--?[a-z][a-z-]*)([=+]?)\[(?:\\.|[^\]\\])*\](.*)", re.DOTALL)
 OPERAND = re.compile(r"([*:]?):[^:]+:(.*)", re.DOTALL)
-# The formats besides text and json that each verb takes: f6bdaba lists all of them for every verb.
-FORMATS = {"graph": ["dot", "mermaid", "svg"], "simulate": ["svg"], "lint": ["sarif", "github", "junit"],
-           "review": ["markdown"], "image": ["qcow2", "raw", "iso"]}
 # A branch of the completions: that of a verb, of a subcommand, or with `*` of a noun without one.
 BRANCH = re.compile(r"^(    |        )([a-z*-]+)\)\n(?: *words=[^\n]*\n)?(?: *_arguments \\\n(.*?) && ret=0$)?", re.DOTALL | re.MULTILINE)
 
@@ -20,8 +17,7 @@ def surface(places):
     """Sorted lines about verbs, options, operands and rules."""
     with places.directory() as directory:
         def run(line):
-            # Former spellings count too.
-            return places.programs.run(f"IMAGEGEN_HELP=all {line}", directory)[1]
+            return places.programs.run(line, directory)[1]
 
         return sorted({*tool(run), *installer(run), *rules(run)})
 
@@ -55,8 +51,7 @@ def option_lines(verb, repeats, name, takes, action):
     if repeats:
         yield f"imagegen {verb} {name}: may be repeated"
     for word in choices(action):
-        if name != "--format" or word in ("text", "json", *FORMATS.get(verb, ())):
-            yield f"imagegen {verb} {name} {word}"
+        yield f"imagegen {verb} {name} {word}"
 
 
 def operand_lines(verb, arity, action):
@@ -98,19 +93,5 @@ def installer(run):
 
 def rules(run):
     """Codes and names that `explain` knows, and severities of codes."""
-    if listed := json.loads(run("imagegen explain --list --format json") or "{}").get("rules"):
-        for rule in listed:
-            yield from (f"rule {rule['code']}", f"rule {rule['name']}", f"rule {rule['code']}: {rule['severity']}")
-        return
-    # f6bdaba has no list but that of its SARIF.
-    report = json.loads(run("imagegen lint units/small --format sarif"))
-    listed = report["runs"][0]["tool"]["driver"]["rules"]
-    # f6bdaba has a second rule with the code NB037, and lists only the first one.
-    hidden = json.loads(run("imagegen explain chain-not-signed --format json") or "{}").get("rules", [])
-    for rule in hidden:
-        yield f"rule {rule['name']}"
-    for rule in listed:
-        yield f"rule {rule['id']}"
-        yield f"rule {rule['name']}"
-        if rule["id"] not in [rule["code"] for rule in hidden]:
-            yield f"rule {rule['id']}: {rule['defaultConfiguration']['level']}"
+    for rule in json.loads(run("imagegen explain --list --format json"))["rules"]:
+        yield from (f"rule {rule['code']}", f"rule {rule['name']}", f"rule {rule['code']}: {rule['severity']}")

@@ -5,7 +5,7 @@ import json
 import unittest
 
 from comparing import run_differences, surface_differences
-from places import RECORDED
+from places import PROMISED, RECORDED
 from replay import result
 
 LINE = "imagegen lint units/wrong"
@@ -13,8 +13,8 @@ LINE = "imagegen lint units/wrong"
 
 class Comparing(unittest.TestCase):
     def setUp(self):
-        self.surface = (RECORDED / "f6bdaba/surface.txt").read_text().splitlines()
-        self.runs = json.loads((RECORDED / "f6bdaba/runs.json").read_text())
+        self.surface = (RECORDED / PROMISED / "surface.txt").read_text().splitlines()
+        self.runs = json.loads((RECORDED / PROMISED / "runs.json").read_text())
 
     def differences(self, change):
         """What is found when the result of a command line is changed."""
@@ -35,12 +35,12 @@ class Comparing(unittest.TestCase):
         self.assertEqual(self.differences(lambda run: run.update(status=0)), ["status was 1, is 0"])
 
     def test_a_lost_finding_is_found(self):
-        finding = "errors: units/wrong/b.service:3 error GR001"
+        finding = "output: units/wrong/b.service:3 error GR001"
         self.assertEqual(self.differences(lambda run: run["facts"].remove(finding)), [f"missing in {finding}"])
 
     def test_findings_in_the_other_stream_are_found(self):
-        found = self.differences(lambda run: run.update(output="text", errors="empty", facts=[]))
-        self.assertEqual(found, ["output was empty, is text", "errors was text, is empty"])
+        found = self.differences(lambda run: run.update(output="empty", errors="text", facts=[]))
+        self.assertEqual(found, ["output was text, is empty", "errors was empty, is text"])
 
     def test_more_options_findings_and_fields_are_fine(self):
         self.assertEqual(surface_differences(self.surface, [*self.surface, "imagegen deploy"]), [])
