@@ -5,10 +5,16 @@ import re
 import shlex
 import subprocess
 
-from pages import ROOT, SPAN, Page
+from pages import SPAN, Page
 from reader import programs
 
 PROGRAM = re.compile(r"(?:\./|\S*(?:bin|release|debug)/|\S*/(?=imagegen-))?(imagegen|imagegen-install)")
+# The options that no help lists, but that the changelog may name: those that became commands, and the hidden ones of `deploy`.
+UNLISTED_OPTIONS = {
+    "imagegen deploy": {"--install", "--recover-secret", "--remove", "--restart", "--restore-secret", "--rollback", "--start-anew",
+                        "--upgrade", "--overwrite-kept", "--rebuild", "--set-aside", "--signatures"},
+    "imagegen publish": {"--arm", "--collect", "--disarm", "--installed", "--list", "--reports", "--retire", "--rollback"},
+}
 
 
 def in_shell(text: str) -> list[list[str]]:
@@ -94,7 +100,7 @@ def fault(words: list[str], may_be_hidden: bool = False) -> str | None:
     for word in rest:
         if re.match(r"--\w|-[a-zA-Z]", word):
             name = word.partition("=")[0] if word.startswith("--") else word[:2]
-            if name not in options(text) and not (may_be_hidden and _was_offered(path, name)):
+            if name not in options(text) and not (may_be_hidden and name in UNLISTED_OPTIONS.get(" ".join(path), ())):
                 return f"no option {name}"
             if name == word and options(text).get(name):
                 next(rest, None)
@@ -116,12 +122,6 @@ def fault(words: list[str], may_be_hidden: bool = False) -> str | None:
                 return "it has no help"
             expects_verb = f"\n  {' '.join(path)} COMMAND " in text
     return None
-
-
-def _was_offered(path: list[str], option: str) -> bool:
-    """Whether the command lines that are kept working have the option."""
-    lines = (ROOT / "Tests/Compatibility/command-lines.txt").read_text()
-    return any(words[:len(path)] == path and option in words for words in in_shell(lines))
 
 
 def _fault_of_installer(words: list[str]) -> str | None:
