@@ -7,7 +7,7 @@ import Testing
   @Test func `contradicting and malformed options are refused`() throws {
     try Workplace.with { place in
       for options in [
-        "--yes", "--rollback", "--remove node01", "--confirm-within 3s", "--confirm-within soon", "--all",
+        "--yes", "--confirm-within 3s", "--confirm-within soon", "--all",
         "--skip BOGUS", "--at-once 0", "--at-once 101%", "--at-once half", "--canary node03 --without node03",
         "--interrupt chainfire unibus",
       ] {

@@ -219,9 +219,8 @@ import Testing
       let cluster = try Cluster(place)
       try cluster.answer(1, 2, 3)
       try cluster.write("answers/10.77.0.12.error", "root@10.77.0.12: Permission denied (publickey).\n")
-      let removal = try cluster.run("deploy etcd --remove node02")
+      let removal = try cluster.run("remove etcd/node02")
       #expect(removal.status == 1 && removal.text.contains("RO004"), "\(removal)")
-      #expect(try cluster.run("deploy etcd/node03 --remove node02").status == 2)
 
       try cluster.answer(3, fleet: "other")
       #expect(try cluster.run("run node03 backup").text.contains("RO006"))

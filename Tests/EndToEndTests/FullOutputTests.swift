@@ -46,7 +46,7 @@ import Testing
     "secrets accept": [],
     // They need a store; Tests/Fleet/Stores has one.
     "operators key": [], "secrets show": [],
-    "publish": ["--list --to pxe"], "boot list": ["--to pxe", "--to pxe --format json"],
+    "publish": [], "boot list": ["--to pxe", "--to pxe --format json"],
     "boot": [], "boot arm": [], "boot disarm": [], "boot installed": [], "boot reports": [],
     "boot retire": [],
     "boot rollback": [], "boot collect": [],

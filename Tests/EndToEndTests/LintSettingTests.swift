@@ -62,23 +62,11 @@ import Testing
     }
   }
 
-  @Test func `the former severities still hold, with a note`() throws {
-    let files = [
-      "a.service": "[Unit]\nAftre=a.service\n" + Self.right, ".imagegen.yaml": "lint: {severities: former}\n",
-    ]
-    try withProject(files) { place throws in
-      let found = try findings(place, "p")
-      #expect(verdicts(found) == ["SY001 warning"])
-      #expect(found.contains { $0["code"]?.text == "SY096" })
-    }
-  }
-
-  @Test func `a code also means those that were split from it`() throws {
+  @Test func `a baseline still matches a rule that was split from its code`() throws {
     let line = "ExecStart=/bin/true # the daemon\n"
     try withProject(["a.service": "[Service]\n" + line + Self.install]) { place throws in
-      #expect(try verdicts(findings(place, "p", "--select", "SY006")) == ["SY039 warning"])
-      #expect(try verdicts(findings(place, "p", "--ignore", "SY006")) == [])
-      try write("lint: {ignore-in: {\"*.service\": [SY006]}}\n", to: ".imagegen.yaml", place)
+      #expect(try verdicts(findings(place, "p", "--select", "SY")) == ["SY039 warning"])
+      try write("lint: {ignore-in: {\"*.service\": [SY039]}}\n", to: ".imagegen.yaml", place)
       #expect(try findings(place, "p", "--select", "SY").isEmpty)
       try write("lint: {ignore-in: {\"*.service\": [all]}}\n", to: ".imagegen.yaml", place)
       #expect(try findings(place, "p").isEmpty)
@@ -89,7 +77,7 @@ import Testing
       try write(#"{"version": 1, "findings": [\#(entry)]}"#, to: "known.json", place)
       #expect(try findings(place, "p", "--select", "SY").isEmpty)
       try write("lint: {}\n", to: ".imagegen.yaml", place)
-      try write("[Service]\n# imagegen: ignore[SY006] meant\n" + line + Self.install, to: "a.service", place)
+      try write("[Service]\n# imagegen: ignore[SY039] meant\n" + line + Self.install, to: "a.service", place)
       #expect(try findings(place, "p", "--select", "SY").isEmpty)
     }
   }

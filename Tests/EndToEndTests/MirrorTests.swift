@@ -24,13 +24,9 @@ import Testing
         .map { String($0).replacing("pxe2:/srv/pxe", with: "other").replacing("/srv/pxe", with: "pxe") }
       try #require(commands.count == 3)
       try HostFile.makeDirectories(place.folder + "/other", mode: 0o755)
-      for (round, words) in [[], ["--arm", "--yes"]].enumerated() {
+      for (round, words) in [["publish"], ["boot", "arm", "--yes"]].enumerated() {
         try place.run(
-          [
-            "publish", "plasmacloud/node01", "--to", "pxe", "--kernel", "kernel", "--modules",
-            "modules/6.1.0",
-          ]
-            + words
+          words + ["plasmacloud/node01", "--to", "pxe", "--kernel", "kernel", "--modules", "modules/6.1.0"]
         ).requireDone()
         for (step, command) in commands.enumerated() {
           let result = try HostProgram.run(["bash", "-c", command], directory: place.folder)
@@ -50,5 +46,5 @@ import Testing
 }
 
 extension Outcome {
-  fileprivate func requireDone() throws { try #require(status == 0, "\(errors)") }
+  func requireDone() throws { try #require(status == 0, "\(errors)") }
 }

@@ -116,9 +116,9 @@ import Testing
       for words in [
         "diff a", "secrets machines", "operators list --fleet machines", "graph a", "simulate a",
         "lint --node a",
-        "bringup machines", "publish a --to root", "pin machines", "deploy a --install",
-        "deploy machines --remove a",
-        "deploy machines --secrets-only", "deploy machines --start-anew",
+        "bringup machines", "publish a --to root", "pin machines", "install a",
+        "remove machines/a",
+        "deploy machines --secrets-only", "secrets adopt machines",
       ] {
         let said = try shell("imagegen " + words, in: place)
         #expect(

@@ -33,6 +33,12 @@ import Testing
     return outcome
   }
 
+  private func arm(_ place: Workplace, _ words: String...) throws -> Outcome {
+    let outcome = try place.run(["boot", "arm", "--yes"] + words + Self.source)
+    try #require(outcome.status == 0, "\(outcome.errors)")
+    return outcome
+  }
+
   private func script(_ place: Workplace) throws -> String {
     try place.text("pxe/current/http/mac/52-54-00-00-01-01.ipxe")
   }
@@ -131,7 +137,7 @@ import Testing
     try with { place in
       _ = try publish(place, "plasmacloud/node01", "plasmacloud/node02")
       #expect(try !script(place).contains("imagegen.nonce="))
-      _ = try publish(place, "plasmacloud/node01", "--arm", "--yes")
+      _ = try arm(place, "plasmacloud/node01")
       let armed = try script(place)
       let nonce = try #require(armed.split(separator: "imagegen.nonce=").last?.prefix(32))
       // Published again it is armed with the same nonce: the disk knows it.
@@ -141,17 +147,17 @@ import Testing
         Array("1 \"GET /report/node01/installed?nonce=\(nonce) HTTP/1.1\" 204\n".utf8),
         to: place.folder + "/log",
         mode: 0o644)
-      try place.require("publish", "--reports", "log", "--to", "pxe")
+      try place.require("boot", "reports", "log", "--to", "pxe")
       #expect(try script(place).contains("IMAGEGEN-LOCAL"))
       #expect(
-        try place.require("publish", "--list", "--to", "pxe").output.contains(
+        try place.require("boot", "list", "--to", "pxe").output.contains(
           "* 00000004  plasmacloud/node01 installed"))
       // Back to the generation in which it was armed: the script stays that of an installed node.
-      try place.require("publish", "--rollback", "--to", "pxe")
+      try place.require("boot", "rollback", "--to", "pxe")
       #expect(try script(place).contains("IMAGEGEN-LOCAL"))
-      try place.require("publish", "--disarm", "node01", "--to", "pxe")
+      try place.require("boot", "disarm", "node01", "--to", "pxe")
       #expect(try !script(place).contains("IMAGEGEN-LOCAL") && !script(place).contains("imagegen.nonce="))
-      try place.require("publish", "--installed", "node01", "--to", "pxe")
+      try place.require("boot", "installed", "node01", "--to", "pxe")
       #expect(try script(place).contains("IMAGEGEN-LOCAL"))
     }
   }
@@ -179,43 +185,13 @@ import Testing
       ] {
         #expect(try boot(line).status == 2, "\(line)")
       }
-      let help = try place.require("publish", "--help").output
-      for option in ["arm", "list", "retire", "collect", "rollback", "reports", "disarm", "installed"] {
-        #expect(!help.contains("--\(option) "))
-      }
     }
   }
 
-  @Test func `an action is done beside options of publishing, and a note names each`() throws {
+  @Test func `a signing key without a unified image gets a note`() throws {
     try with { place in
-      let idle = [
-        ["--kernel", "none"], ["--modules", "none"], ["--installer", "none"], ["--ipxe", "none"], ["--grub"],
-        ["--server", "192.0.2.1"], ["--uki"], ["--sign-key", "none"], ["--sign-cert", "none"],
-        ["--dhcp", "proxy"],
-        ["--require-proof"], ["--all"],
-      ]
-      func act(_ words: String...) throws {
-        let outcome = try place.run(["publish", "--to", "pxe"] + words + idle.joined())
-        #expect(outcome.status == 0, "\(words): \(outcome.errors)")
-        for option in idle {
-          #expect(outcome.errors.contains("note: \(option[0]) has no effect"), "\(words): \(outcome.errors)")
-        }
-      }
-      _ = try publish(place, "plasmacloud/node01")
-      _ = try publish(place, "plasmacloud/node01", "plasmacloud/node02", "--arm", "--yes")
-      try act("--disarm", "node01")
-      #expect(try !script(place).contains("imagegen.nonce="))
-      try act("--installed", "node01")
-      #expect(try script(place).contains("IMAGEGEN-LOCAL"))
-      #expect(
-        try place.require("publish", "--list", "node01", "--to", "pxe").output.contains(
-          "plasmacloud/node01 installed, plasmacloud/node02 armed"))
-      try HostFile.write([], to: place.folder + "/log", mode: 0o644)
-      try act("--reports", "log")
-      for action in ["--list", "--rollback", "--collect"] { try act(action) }
-      let unsigned = try place.run(["publish", "plasmacloud/node01", "--sign-key", "none"] + Self.source)
-      #expect(
-        unsigned.status == 0 && unsigned.errors.contains("note: --sign-key has no effect without --uki"))
+      let unsigned = try publish(place, "plasmacloud/node01", "--sign-key", "none")
+      #expect(unsigned.errors.contains("note: --sign-key has no effect without --uki"))
     }
   }
 
@@ -224,25 +200,14 @@ import Testing
       for (words, status, text) in [
         (["publish", "node01"], Int32(2), "publish needs --to DIR"),
         (["publish", "--to", "pxe"], 2, "needs a node name or --all"),
-        (["publish", "--list", "--arm", "--to", "pxe"], 2, "--list cannot be combined with another action"),
         (["publish", "unibus/homer"] + Self.source, 2, "netboot is not among the outputs of homer"),
-        (["publish", "--rollback", "--to", "pxe"], 1, "pxe is not a PXE directory"),
-        (["publish", "--disarm", "node09", "--to", "pxe"], 1, "pxe is not a PXE directory"),
-        (["publish", "--disarm", "--to", "pxe"], 2, "--disarm needs a node name or --all"),
-        (
-          ["publish", "node01", "--rollback", "--to", "pxe"], 2, "--rollback is about the whole PXE directory"
-        ),
-        (
-          ["publish", "node01", "--disarm", "--dry-run", "--to", "pxe"], 2,
-          "--dry-run has no effect with --disarm"
-        ),
-        (["publish", "node01", "--retire", "--all", "--to", "pxe"], 2, "--all has no effect with --retire"),
+        (["boot", "rollback", "--to", "pxe"], 1, "pxe is not a PXE directory"),
+        (["boot", "disarm", "node09", "--to", "pxe"], 1, "pxe is not a PXE directory"),
         (["publish", "node01", "--server", "http://10.44.0.1:8080", "--to", "pxe"], 2, "--http-port"),
         (
           ["prove", "node01", "--server", "a\nport=53", "--to", "pxe"], 2,
           "is not an IP address or a host name"
         ),
-        (["publish", "node01", "--again", "--to", "pxe"], 2, "--again has no effect without --arm"),
         (["publish", "plasmacloud/node01", "--to", "pxe", "--kernel", "none", "--modules", "m"], 3, "none"),
       ] {
         let outcome = try place.run(words)
@@ -304,22 +269,21 @@ import Testing
   @Test func `arming everything spares installed nodes, shows the disks and can be tried first`() throws {
     try with { place in
       _ = try publish(place, "plasmacloud/node01", "plasmacloud/node02")
-      try place.require("publish", "--installed", "node02", "--to", "pxe")
+      try place.require("boot", "installed", "node02", "--to", "pxe")
       let before = try Fingerprint.of(place.folder + "/pxe")
-      let tried = try place.run(["publish", "--all", "--arm", "--dry-run"] + Self.source)
+      let tried = try place.run(["boot", "arm", "--all", "--dry-run"] + Self.source)
       #expect(tried.status == 0 && tried.errors.contains("would publish"), "\(tried.errors)")
       #expect(Fingerprint.difference(try Fingerprint.of(place.folder + "/pxe"), before) == nil)
-      let armed = try publish(place, "--all", "--arm", "--yes")
+      let armed = try arm(place, "--all")
       #expect(
         armed.errors.contains(
           "plasmacloud/node01  /dev/disk/by-id/virtio-plasma-node01  serial plasma-node01"))
       #expect(armed.errors.contains("not armed, because they are installed: plasmacloud/node02"))
-      #expect(try place.require("publish", "--list", "--to", "pxe").output.contains("node02 installed"))
+      #expect(try place.require("boot", "list", "--to", "pxe").output.contains("node02 installed"))
       #expect(
-        try !publish(
-          place, "--all", "--arm", "--again", "--yes", "--interrupt", "chainfire", "--interrupt", "flaredb"
-        ).errors.contains("not armed"))
-      try place.require("publish", "--all", "--disarm", "--to", "pxe")
+        try !arm(place, "--all", "--again", "--interrupt", "chainfire", "--interrupt", "flaredb")
+          .errors.contains("not armed"))
+      try place.require("boot", "disarm", "--all", "--to", "pxe")
       #expect(try !place.text("pxe/current/manifest.json").contains("\"state\": \"armed\""))
       try place.edit(
         "profiles/plasmacloud/nodes/node01.yaml", "addresses: {lan: 192.168.100.11}", "addresses: {}")
@@ -333,8 +297,7 @@ import Testing
     try with { place in
       try place.mint()
       _ = try publish(place, "plasmacloud/node01")
-      _ = try publish(
-        place, "plasmacloud/node01", "plasmacloud/node02", "plasmacloud/node03", "--arm", "--yes")
+      _ = try arm(place, "plasmacloud/node01", "plasmacloud/node02", "plasmacloud/node03")
       #expect(try HostFile.status(place.folder + "/pxe/current/manifest.json.sig") != nil)
       let script = """
         set -eu
@@ -365,18 +328,17 @@ import Testing
       let seed = SeededGenerator.seed
       var random = SeededGenerator(seed: seed)
       let clock = ContinuousClock()
-      var longest = try clock.measure { try place.require("publish", "--disarm", "node01", "--to", "pxe") }
+      var longest = try clock.measure { try place.require("boot", "disarm", "node01", "--to", "pxe") }
       var killed = 0
       for round in 0..<200 {
         let moment = random.below(Int(longest / .milliseconds(1)) + 2)
         let digits = String(1000 + moment % 1000).dropFirst()
-        let word = round % 2 == 0 ? "--installed" : "--disarm"
+        let word = round % 2 == 0 ? "installed" : "disarm"
         let start = clock.now
         let result = try HostProgram.run(
           [
-            "timeout", "--signal", "KILL", "\(moment / 1000).\(digits)", place.program, "publish", "--quiet",
-            word,
-            "node01", "--to", "pxe",
+            "timeout", "--signal", "KILL", "\(moment / 1000).\(digits)", place.program, "boot", word,
+            "--quiet", "node01", "--to", "pxe",
           ], directory: place.folder)
         let note: Comment = "seed \(seed), round \(round), killed after \(moment) ms"
         #expect(result.status == 0 || result.status == 137, note)
@@ -387,7 +349,7 @@ import Testing
         #expect(sums.status == 0, note)
       }
       #expect(killed > 20, "seed \(seed): too few were killed to show anything")
-      try place.require("publish", "--installed", "node01", "--to", "pxe")
+      try place.require("boot", "installed", "node01", "--to", "pxe")
       #expect(try script(place).contains("IMAGEGEN-LOCAL"))
       let names = try HostFile.list(place.folder + "/pxe/generations").map(\.name)
       #expect(names.allSatisfy { !$0.hasPrefix(".") }, "what killed runs left is swept")

@@ -3,7 +3,7 @@ import Host
 import Requirements
 import Testing
 
-/// A rack's life through `imagegen publish`, with a kernel of a few bytes and a stand-in for mmdebstrap.
+/// A rack's life through `publish` and `boot`, with a kernel of a few bytes and a stand-in for mmdebstrap.
 @Suite(.requires(.bootImage, .squashfs)) struct RackTests {
   private struct Rack {
     let place: Workplace
@@ -30,7 +30,7 @@ import Testing
     @discardableResult
     func run(_ line: String, to root: String = "pxe", status: Int32 = 0) throws -> String {
       let outcome = try place.run(
-        ["publish", "--profiles", "rack", "--to", root] + line.split(separator: " ").map(String.init),
+        line.split(separator: " ").map(String.init) + ["--profiles", "rack", "--to", root],
         environment: [
           "PATH": "\(place.folder)/bin:\(HostEnvironment.value("PATH") ?? "")",
           "XDG_CACHE_HOME": place.folder + "/cache",
@@ -41,7 +41,13 @@ import Testing
 
     @discardableResult
     func publish(_ line: String, status: Int32 = 0) throws -> String {
-      try run(line + " --kernel boot/vmlinuz-6", status: status)
+      try run("publish \(line) --kernel boot/vmlinuz-6", status: status)
+    }
+
+    /// Publishes and arms nodes in a PXE directory that exists already.
+    @discardableResult
+    func arm(_ line: String, status: Int32 = 0) throws -> String {
+      try run("boot arm \(line) --kernel boot/vmlinuz-6", status: status)
     }
 
     func script(_ node: String) throws -> String { try place.text("pxe/current/http/node/rack-\(node).ipxe") }
@@ -99,15 +105,15 @@ import Testing
   @Test func `a fleet's name arms and disarms its nodes, and spares installed ones`() throws {
     try with { rack in
       try rack.publish("rack")
-      try rack.run("b1 --installed")
-      #expect(try rack.run("rack --arm --yes").contains("because they are installed: rack/b1"))
+      try rack.run("boot installed b1")
+      #expect(try rack.run("boot arm rack --yes").contains("because they are installed: rack/b1"))
       let armed = { try ["a1", "b1"].filter { try rack.script($0).contains("imagegen.install=") } }
       #expect(try armed() == ["a1"])
-      try rack.run("rack --disarm")
+      try rack.run("boot disarm rack")
       #expect(try armed() == [] && rack.script("b1").contains("IMAGEGEN-LOCAL"))
-      try rack.run("a1 b1 --arm --yes")
+      try rack.run("boot arm a1 b1 --yes")
       #expect(try armed() == ["a1", "b1"])
-      try rack.run("rack --disarm")
+      try rack.run("boot disarm rack")
       #expect(try armed() == [])
     }
   }
@@ -115,20 +121,20 @@ import Testing
   @Test func `the root file system is built once for a release, and only for armed nodes`() throws {
     try with { rack in
       try rack.publish("--all")
-      #expect(
-        try rack.run("--all --arm --dry-run").contains("without further confirmation on: rack/a1, rack/b1"))
+      let plan = try rack.run("boot arm --all --dry-run")
+      #expect(plan.contains("without further confirmation on: rack/a1, rack/b1"))
       #expect(try HostFile.status(rack.place.folder + "/runs") == nil)
-      try rack.run("a1 --arm --yes")
-      try rack.run("b1 --arm --yes")
+      try rack.run("boot arm a1 --yes")
+      try rack.run("boot arm b1 --yes")
       try rack.publish("--all")
       #expect(try rack.place.text("runs") == "run\n" && rack.script("a1").contains("imagegen.install="))
-      try rack.run("a1 --disarm")
-      try rack.run("--rollback")
+      try rack.run("boot disarm a1")
+      try rack.run("boot rollback")
       #expect(
         try !rack.script("a1").contains("imagegen.install=")
           && rack.script("b1").contains("imagegen.install="))
       try rack.place.edit("rack/fleet.yaml", "sequence: 1", "sequence: 2")
-      try rack.run("a1 --arm --yes")
+      try rack.run("boot arm a1 --yes")
       #expect(try rack.place.text("runs") == "run\nrun\n")
     }
   }
@@ -138,7 +144,7 @@ import Testing
     try with { rack in
       try rack.publish("b1")
       try rack.node("a1", 1, "kernel: {arguments: ['x=$(id);y']}")
-      try rack.publish("a1 --arm --yes")
+      try rack.arm("a1 --yes")
       let script = """
         mkdir in && cd in && cpio -i -d --quiet < "$(find ../pxe -name install.cpio)" &&
         grep -r -l '^#!' . | xargs shellcheck --severity=warning &&
@@ -153,7 +159,7 @@ import Testing
     try with { rack in
       try rack.publish("a1")
       try rack.write("bin/mmdebstrap", "#!/bin/sh\necho 'E: Unable to locate package x' >&2; exit 25\n")
-      #expect(try rack.run("a1 --arm --yes", status: 3).contains("Unable to locate package x"))
+      #expect(try rack.run("boot arm a1 --yes", status: 3).contains("Unable to locate package x"))
       #expect(try !rack.script("a1").contains("nonce") && rack.place.names("cache/imagegen").isEmpty)
     }
   }
@@ -161,7 +167,8 @@ import Testing
   @Test func `arming keeps the published kernel, and a different disk ends the order`() throws {
     try with { rack in
       try rack.publish("a1")
-      #expect(try rack.run("a1 --arm --yes --kernel missing").contains("arming keeps the published kernel 6"))
+      let said = try rack.run("boot arm a1 --yes --kernel missing")
+      #expect(said.contains("arming keeps the published kernel 6"))
       try rack.place.edit("rack/nodes/a1.yaml", "virtio-a1, serial: a1", "virtio-new, serial: new")
       #expect(try rack.publish("a1").contains("no longer armed") && !rack.script("a1").contains("nonce"))
     }
@@ -170,11 +177,11 @@ import Testing
   @Test func `an order does not move to another machine, and arming does not skip new drivers`() throws {
     try with { rack in
       try rack.publish("b1")
-      try rack.publish("a1 --arm --yes")
+      try rack.arm("a1 --yes")
       try rack.place.edit("rack/nodes/a1.yaml", "0a:00:01", "0a:00:77")
       #expect(try rack.publish("a1").contains("no longer armed") && !rack.script("a1").contains("nonce"))
       try rack.place.edit("rack/nodes/a1.yaml", "node: a1", "node: a1\nkernel: {modules: [smartpqi]}")
-      #expect(try rack.run("a1 --arm --yes", status: 1).contains("publish it before you arm it"))
+      #expect(try rack.run("boot arm a1 --yes", status: 1).contains("publish it before you arm it"))
     }
   }
 
@@ -182,7 +189,7 @@ import Testing
   func `an order ends when its node is told to be another machine`(identity: String) throws {
     try with { rack in
       try rack.publish("b1")
-      try rack.publish("a1 --arm --yes")
+      try rack.arm("a1 --yes")
       try rack.node("a1", 1, "netboot: {\(identity)}")
       #expect(try rack.publish("a1").contains("no longer armed") && !rack.script("a1").contains("nonce"))
     }
@@ -194,10 +201,10 @@ import Testing
       let first = try rack.script("a1")
       try rack.write("boot/vmlinuz-6", "another kernel")
       try rack.publish("a1")
-      try rack.run("a1 --installed")
-      try rack.run("a1 --disarm")
+      try rack.run("boot installed a1")
+      try rack.run("boot disarm a1")
       #expect(try rack.script("a1") != first)
-      try rack.run("--rollback")
+      try rack.run("boot rollback")
       #expect(try rack.script("a1") == first)
     }
   }
@@ -228,22 +235,22 @@ import Testing
     try with { rack in
       try rack.publish("b1")
       try rack.place.edit("rack/nodes/a1.yaml", "root: 8GiB", "root: " + root)
-      #expect(try rack.publish("a1 --arm --dry-run").contains("NB042"))
+      #expect(try rack.arm("a1 --dry-run").contains("NB042"))
     }
   }
 
   @Test func `a node whose file is gone is retired, and its addresses are free`() throws {
     try with { rack in
       try rack.publish("b1")
-      try rack.publish("--all --arm --yes")
+      try rack.arm("--all --yes")
       try HostFile.removeTree(rack.place.folder + "/rack/nodes/a1.yaml")
       try rack.node("a9")
       #expect(try rack.publish("a9", status: 1).contains("boot retire"))
       #expect(
         try rack.publish("--all").contains("rack/a1 is retired") && !rack.script("a9").contains("nonce"))
-      try rack.run("b1 --retire")
+      try rack.run("boot retire b1")
       #expect(try rack.place.names("pxe/current/dhcp/hosts.d") == ["rack-a9"])
-      try rack.run("rack --retire")
+      try rack.run("boot retire rack")
       #expect(try !rack.place.text("pxe/current/manifest.json").contains("a9.cpio"))
     }
   }
@@ -275,9 +282,9 @@ import Testing
       try rack.write(
         "log",
         "10.1.0.100 - - [02/Jan/2026:03:04:05 +0130] \"GET /report/unknown/fit?\(query) HTTP/1.1\" 204\n")
-      try rack.run("--reports log")
-      let found = try JSONReader.parse(Array(rack.run("--list --format json").utf8))["machines"]?.elements?
-        .last
+      try rack.run("boot reports log")
+      let listing = try JSONReader.parse(Array(rack.run("boot list --format json").utf8))
+      let found = listing["machines"]?.elements?.last
       #expect(
         found?["lastSeen"]?.text?.hasPrefix("2026-01-02T01:34:05") == true
           && found?["product"]?.text == "2JR740")
@@ -285,10 +292,10 @@ import Testing
         ["node: c1", "addresses: {net1: 10.1.0.12}"] + (found?["profile"]?.elements?.compactMap(\.text) ?? [])
       try rack.write("rack/nodes/c1.yaml", lines.joined(separator: "\n"))
       try rack.publish("c1")
-      #expect(try !rack.run("--list").contains("unknown"))
-      try rack.run("c1 --retire")
-      try rack.run("--reports log")
-      #expect(try !rack.run("--list").contains("02:00:00:00:00:09"))
+      #expect(try !rack.run("boot list").contains("unknown"))
+      try rack.run("boot retire c1")
+      try rack.run("boot reports log")
+      #expect(try !rack.run("boot list").contains("02:00:00:00:00:09"))
     }
   }
 
@@ -302,12 +309,12 @@ import Testing
         "log",
         "10.1.0.12 - - [02/Jan/2026:03:04:05 +0000] \"GET /report/c1/fit?mac=02:00:00:00:00:09&fit=yes HTTP/1.1\" 204\n"
       )
-      try rack.run("--reports log")
-      #expect(try rack.run("--list").contains("2026-01-02"))
+      try rack.run("boot reports log")
+      #expect(try rack.run("boot list").contains("2026-01-02"))
       try rack.write("rack/nodes/c1.yaml", node + "\"02:00:00:00:00:0a\"")
       if !isReplaced { try HostFile.removeTree(rack.place.folder + "/rack/nodes/c1.yaml") }
       try rack.publish("--all")
-      #expect(try !rack.run("--list").contains("02:00:00:00:00:09"))
+      #expect(try !rack.run("boot list").contains("02:00:00:00:00:09"))
     }
   }
 
@@ -321,7 +328,7 @@ import Testing
     try with { rack in
       try rack.publish("b1")
       try rack.node("a1", 1, line)
-      #expect(try rack.publish("a1 --arm --yes", status: 1).contains("error[\(code)]"))
+      #expect(try rack.arm("a1 --yes", status: 1).contains("error[\(code)]"))
     }
   }
 
@@ -386,9 +393,9 @@ import Testing
         "rack/services/clock.yaml",
         "service: clock\nprogram: {sleep: {path: /bin/sleep}}\ncommand: [{program: sleep}, infinity]\n")
       try rack.node("a1", 1, "services: [clock]\noutputs+: [bundle]")
-      #expect(try rack.publish("a1 --arm --dry-run").contains("run `imagegen secrets rack "))
+      #expect(try rack.arm("a1 --dry-run").contains("run `imagegen secrets rack "))
       try rack.place.require("secrets", "--profiles", "rack", "rack")
-      #expect(try !rack.publish("a1 --arm --dry-run").contains("NB047"))
+      #expect(try !rack.arm("a1 --dry-run").contains("NB047"))
     }
   }
 
@@ -397,19 +404,8 @@ import Testing
       try rack.publish("b1")
       try rack.node("a1", layout: "layout: zfs")
       #expect(
-        try rack.publish("a1 --arm --yes").contains("warning[NB042]")
+        try rack.arm("a1 --yes").contains("warning[NB042]")
           && !rack.script("a1").contains("imagegen.install"))
-    }
-  }
-
-  @Test(arguments: ["--install --all", "--install", "a1 --install --rollback", "a1 --wipe serial"])
-  func `deploy installs only nodes that are named`(line: String) throws {
-    try with { rack in
-      let words = ["deploy", "--profiles", "rack"] + line.split(separator: " ").map(String.init)
-      let outcome = try rack.place.run(words)
-      #expect(
-        outcome.status == 2
-          && outcome.errors.contains(line.contains("--install") ? "--install" : "`imagegen install --help`"))
     }
   }
 }

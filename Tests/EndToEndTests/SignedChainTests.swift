@@ -39,7 +39,8 @@ import Testing
       let other = try publish(place, "plasmacloud/node02")
       try #require(other.status == 0, "\(other.errors)")
       // So does arming it.
-      try #require(try publish(place, "plasmacloud/node01", "--arm", "--yes").status == 0)
+      try place.require(
+        "boot", "arm", "plasmacloud/node01", "--yes", "--to", "pxe", "--kernel", "host/boot/vmlinuz-6.1.0")
       try place.require("lint", "pxe")
       let boot = try place.require("simulate", "--netboot", "--from", "pxe", "--firmware", "uefi", "node01")
       #expect(boot.output.contains("tftp current/tftp/grubx64.efi  "), "\(boot.output)")
@@ -50,7 +51,7 @@ import Testing
       #expect(
         try HostFile.read("\(place.folder)/pxe/\(kernel)", limit: 1 << 24)
           == HostFile.read(Self.signed, limit: 1 << 24))
-      try place.require("publish", "--installed", "node01", "--to", "pxe")
+      try place.require("boot", "installed", "node01", "--to", "pxe")
       let local = try place.require("simulate", "--netboot", "--from", "pxe", "--firmware", "uefi", "node01")
       #expect(local.output.contains("boots from its disk"), "\(local.output)")
     }

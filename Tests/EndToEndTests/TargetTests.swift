@@ -59,11 +59,11 @@ import Testing
       Writer(option: "publish --to", words: ["publish", node, "--to", "TARGET"] + image, changes: root),
     ]
     + [
-      ["--list"], ["--collect"], ["--rollback"], ["--reports", "log"], ["--disarm", node],
-      ["--installed", node], ["--retire", node],
+      ["list"], ["collect"], ["rollback"], ["reports", "log"], ["disarm", node], ["installed", node],
+      ["retire", node],
     ].map { words in
       Writer(
-        option: "publish " + words[0], words: ["publish", "--to", "TARGET"] + words, creates: false,
+        option: "boot \(words[0]) --to", words: ["boot"] + words + ["--to", "TARGET"], creates: false,
         changes: root)
     }
   /// The digest of an empty file, which holds nothing to lose.
@@ -99,8 +99,8 @@ import Testing
     """,
     "bringup": "FLEET|NODE only out runbook secrets",
     // --ca-key creates only a file that is missing.
-    "secrets":
-      "FLEET ca ca-key check client from new-keys node out passphrase-file renew rotate second-store start-anew step yes",
+    "secrets": "FLEET ca ca-key check client new-keys out passphrase-file renew rotate second-store "
+      + "start-anew step yes",
     // They write to the store as `secrets` does.
     "secrets set": "NAME ca-key from node out passphrase-file secrets yes",
     "secrets rename": "NAME NEW out secrets yes", "secrets remove": "NAME out secrets yes",
@@ -109,21 +109,21 @@ import Testing
     "secrets show": "NAME node out secrets",
     "secrets replace": "NAME node out secrets yes", "secrets restore": "NAME node replace-key " + steps,
     "secrets recover": "NAME node without " + consent, "secrets adopt": "FLEET node without " + consent,
-    "operators": "fleet out secrets", "operators add": "NAME FILE fleet out secrets",
+    "operators": "out secrets", "operators add": "NAME FILE fleet out secrets",
     "operators remove": "NAME fleet out secrets", "operators list": "fleet out secrets",
     "operators key": "fleet out secrets",
     // --to needs Debian's root file system; Tests/Provisioning/Images tries its places.
     "image": "NODE allow-key dry-run expires installer mirror out secrets to wipe yes",
     "prove": "NODE accel firmware grub installer ipxe kernel loader modules out secrets server timeout",
     "publish": """
-    NODE again all arm dhcp dry-run grub installer ipxe kernel loader modules out require-proof secrets server sign-cert \
-    sign-key uki yes discover follow mirror allow-key expires wipe interrupt http-port interface
+    NODE all dhcp dry-run grub installer ipxe kernel loader modules out require-proof secrets server \
+    sign-cert sign-key uki discover http-port interface
     """,
     // It writes results as `build` does.
     "deploy": """
-    NODE all canary confirm-within interrupt offline out pin reboot remove resume rollback secrets secrets-only skip \
-    together without yes allow-downgrade allow-failed at-once recover-secret replace-key restore-secret start-anew \
-    dry-run install kexec mirror variation no-start wipe upgrade restart overwrite-kept allow-key rebuild restore start-empty \
+    NODE all canary confirm-within interrupt offline out pin reboot resume secrets secrets-only skip \
+    together without yes allow-downgrade allow-failed at-once replace-key \
+    dry-run variation no-start overwrite-kept rebuild restore start-empty \
     set-aside \
     signatures
     """,
@@ -141,12 +141,11 @@ import Testing
     "status": "FLEET|NODE fail-on out secrets", "run": "NODE TASK all command fleet out secrets",
     "logs": "SERVICE NODE all fleet follow lines out secrets show-secrets since",
     "ssh": "NODE COMMAND out secrets", "exec": "SERVICE NODE COMMAND out secrets",
-    // The commands of `boot` are those options of `publish` under other names.
     "disk": "out secrets", "disk replace": "NODE DISK dry-run erase out secrets yes",
-    "boot": "out secrets", "boot list": "out secrets to", "boot collect": "out secrets to",
-    "boot rollback": "GENERATION out secrets to", "boot reports": "LOG follow out secrets to",
-    "boot disarm": "NODE all out secrets to", "boot installed": "NODE all out secrets to",
-    "boot retire": "NODE out secrets to", "boot receive": "fleet only out secrets to",
+    "boot": "out secrets", "boot list": "out secrets", "boot collect": "out secrets",
+    "boot rollback": "GENERATION out secrets", "boot reports": "LOG follow out secrets",
+    "boot disarm": "NODE all out secrets", "boot installed": "NODE all out secrets",
+    "boot retire": "NODE out secrets", "boot receive": "fleet only out secrets to",
     "boot arm": """
     NODE again all dhcp discover dry-run grub installer ipxe kernel loader mirror modules out require-proof secrets server \
     http-port interface \

@@ -100,15 +100,15 @@ import Testing
   @Test func followsTheState() throws {
     try with { place in
       try publish(place)
-      try publish(place, "--arm", "--yes")
+      try place.run(["boot", "arm", "plasmacloud/node01", "--uki", "--yes"] + Self.source).requireDone()
       let armed = try section(".cmdline", place)
       #expect(armed.contains("imagegen.nonce="))
-      let bare = try place.run(["publish", "plasmacloud/node01", "--arm", "--to", "pxe"])
+      let bare = try place.run(["boot", "arm", "plasmacloud/node01", "--to", "pxe"])
       #expect(bare.status == 2 && bare.errors.contains("add --uki"), "\(bare.errors)")
-      try place.require("publish", "--disarm", "node01", "--to", "pxe")
+      try place.require("boot", "disarm", "node01", "--to", "pxe")
       let plain = try section(".cmdline", place)
       #expect(!plain.contains("imagegen.nonce="))
-      try place.require("publish", "--installed", "node01", "--to", "pxe")
+      try place.require("boot", "installed", "node01", "--to", "pxe")
       #expect(try HostFile.status(place.folder + "/" + Self.image) == nil)
       #expect(try HostFile.status(place.folder + "/pxe/current/dhcp/opts.d") == nil)
     }

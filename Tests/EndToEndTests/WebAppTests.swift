@@ -38,7 +38,7 @@ import Testing
   @Test func `an unset or empty variable in place of the name does no harm`() throws {
     try withShop { place in
       for line in [
-        "deploy --yes", "deploy --rollback -y", "deploy --remove web1", "deploy --install", "rollback --yes",
+        "deploy --yes", "rollback --last -y", "remove --yes", "install", "rollback --yes",
         "rollback 0.1.0 --yes", "secrets --start-anew", "run -c true", "deploy shop --dry-run --yes",
       ] {
         #expect(try place.run(words(line)).status == 2, "\(line)")

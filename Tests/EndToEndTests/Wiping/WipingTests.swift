@@ -141,10 +141,17 @@ private struct WipingScene {
     }
   }
 
-  static func publish(_ place: Workplace, _ fleet: String, to root: String, _ words: String...) throws {
+  static func publish(_ place: Workplace, _ fleet: String, to root: String) throws {
+    try run(["publish"], in: place, fleet: fleet, root: root)
+  }
+
+  private static func arm(_ place: Workplace, _ fleet: String, to root: String) throws {
+    try run(["boot", "arm", "--yes"], in: place, fleet: fleet, root: root)
+  }
+
+  private static func run(_ command: [String], in place: Workplace, fleet: String, root: String) throws {
     let outcome = try place.run(
-      ["publish", "\(fleet)/\(node)", "--to", root, "--kernel", "kernel", "--modules", "modules/6.1.0"]
-        + words)
+      command + ["\(fleet)/\(node)", "--to", root, "--kernel", "kernel", "--modules", "modules/6.1.0"])
     try #require(outcome.status == 0, "\(outcome.errors)")
   }
 
@@ -161,16 +168,16 @@ private struct WipingScene {
   mutating func take(_ step: WipingModel.Step) throws -> Bool? {
     let main = folder + "/main"
     switch step {
-    case .arm: try Self.publish(place, "plasmacloud", to: main, "--arm", "--yes")
-    case .armAtSecondServer: try Self.publish(place, "plasmacloud", to: folder + "/second", "--arm", "--yes")
-    case .armInCopiedFleet: try Self.publish(place, "staging", to: folder + "/copy", "--arm", "--yes")
-    case .disarm: try place.require("publish", "--disarm", Self.node, "--to", main)
-    case .rollBack: try place.require("publish", "--rollback", "--to", main)
+    case .arm: try Self.arm(place, "plasmacloud", to: main)
+    case .armAtSecondServer: try Self.arm(place, "plasmacloud", to: folder + "/second")
+    case .armInCopiedFleet: try Self.arm(place, "staging", to: folder + "/copy")
+    case .disarm: try place.require("boot", "disarm", Self.node, "--to", main)
+    case .rollBack: try place.require("boot", "rollback", "--to", main)
     case .backUp: try Self.copy(place, main, to: folder + "/saved")
     case .restore: try Self.copy(place, folder + "/saved", to: main)
     case .readReports:
       try HostFile.write(Array(log.utf8), to: "\(place.folder)/\(folder)/log", mode: 0o644)
-      try place.require("publish", "--reports", folder + "/log", "--to", main)
+      try place.require("boot", "reports", folder + "/log", "--to", main)
     case .finish: try finish("plasmacloud", isReported: true)
     case .replaceDisk: try machine.replaceDisk()
     case .swapDisk: try machine.swapDisk()

@@ -67,7 +67,6 @@ class Consent(OfficeCase):
 
     def test_a_script_needs_yes(self):
         self.publish(Fleet.of(1))
-        self.refused("publish n1 --arm")
         self.refused("boot arm n1 --format json")
         self.imagegen("boot arm n1 " + self.offered(self.refused("boot arm n1"), "--yes"))
         self.assert_boots(ARMED)

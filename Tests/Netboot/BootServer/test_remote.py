@@ -164,7 +164,7 @@ class RestrictedKey(ServerCase):
     def test_it_lists_and_is_refused_all_else(self):
         self.assertIn("rack/n2", self.imagegen("boot list", to=self.ci))
         before = contents(self.office.root)
-        for words in ("boot arm n3 --yes", "publish n3 --arm --yes", "boot disarm n2", "boot disarm n1", "boot installed n3",
+        for words in ("boot arm n3 --yes", "boot disarm n2", "boot disarm n1", "boot installed n3",
                       "boot retire n1", "boot rollback", "boot collect"):
             self.assertIn("publish", self.refused(words, to=self.ci))
         self.assertEqual(contents(self.office.root), before)

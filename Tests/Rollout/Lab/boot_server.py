@@ -55,9 +55,12 @@ class BootServer(unittest.TestCase):
         stack.deploy()
 
     def publish(self, words):
+        return self.change_directory(f"{words} --server {SERVER} --kernel kernel --modules modules")
+
+    def change_directory(self, words):
         """As on the host, which lacks the parts of a boot image. Then the host gets the result."""
         said = self.stack.type(f"""unshare --mount bash -ec 'mount --bind {self.srv} /srv; cd /srv
-            ./imagegen {words} --to "{PXE}" --server {SERVER} --kernel kernel --modules modules'""")
+            ./imagegen {words} --to "{PXE}"'""")
         self.stack.type(f"tar -C {self.srv} -c . | imagegen lab exec --on boot -- tar -C /srv -x")
         return said
 
@@ -78,7 +81,8 @@ class BootServer(unittest.TestCase):
 
     def test_it_serves_and_takes_reports_after_a_restart_and_can_be_disabled(self):
         on = self.stack.on
-        enable = re.search(r"`sudo (sh .* enable)`", self.publish("boot arm n1 --yes"))[1]
+        said = self.publish("publish n1") + self.publish("boot arm n1 --yes")
+        enable = re.search(r"`sudo (sh .* enable)`", said)[1]
         self.assertEqual(json.loads(self.stack.type(f"imagegen lint '{self.srv}{PXE[4:]}/state/systemd' --format json"))["diagnostics"], [])
         on("boot", "systemctl start nginx")
         self.addCleanup(on, "boot", "systemctl enable nginx")
@@ -103,11 +107,12 @@ class BootServer(unittest.TestCase):
     def test_with_external_dhcp_it_leaves_port_80_to_another_web_server(self):
         on = self.stack.on
         on("boot", "systemctl start nginx")
-        enable = re.search(r"`sudo (sh .* enable)`", self.publish("boot arm n1 --yes --dhcp external"))[1]
+        said = self.publish("publish n1 --dhcp external") + self.publish("boot arm n1 --yes")
+        enable = re.search(r"`sudo (sh .* enable)`", said)[1]
         self.assertIn("--http-port", on("boot", enable, 1))
         self.publish("publish n1 --http-port 8080")
         self.assertIn("disarm them, publish them again", on("boot", enable, 1))
-        self.publish("publish --disarm n1")
+        self.change_directory("boot disarm n1")
         self.publish("publish n1")
         self.addCleanup(on, "boot", re.search(r"`sudo (sh .* disable)`", on("boot", enable))[1])
         eventually(lambda: self.get("current/http/boot.ipxe", port=8080) == "200")

@@ -49,7 +49,7 @@ class Commits(LabCase):
         lab.run(f"git checkout -q {first}")
         lab.follow(lab.deploy(status=1), "--allow-downgrade")
         self.assert_runs(first, "first")
-        lab.deploy("--rollback")
+        lab.roll_back()
         self.assert_runs(third, "third")
 
 

@@ -86,7 +86,7 @@ class Basics(EtcdCase):
         self.assertEqual(self.lab.versions(), versions)
         self.assertEqual([node for node, start in zip(NODES, self.starts(), strict=True) if start not in before], [first])
         self.assertNotIn("--last", said)
-        self.assertIn("nothing to roll back", self.lab.deploy("--rollback"))
+        self.assertIn("nothing to roll back", self.lab.roll_back())
 
 
 class Life(EtcdCase):
@@ -185,18 +185,18 @@ class Members(EtcdCase):
         lab.deploy()
         self.assertEqual(self.etcd.members("10.77.0.14"), list(lab.nodes))
 
-        said = lab.deploy("--remove node04")
+        lab.run("imagegen remove etcd/node04 --yes")
         self.assertEqual((lab.project / "out/.deploy/etcd/removed").read_text(), "node04 etcd\n")
         lab.power_cycle("node04")
-        self.assertEqual(lab.on("node04", "systemctl start etcd; systemctl is-active etcd", check=False), "inactive")
+        self.assertEqual(lab.on("node04", "systemctl start etcd 2>/dev/null; systemctl is-active etcd", check=False), "inactive")
         lab.on("node04", "test -s /var/lib/private/etcd.removed-*/member/snap/db")
         self.assertEqual(self.etcd.members(FIRST), list(NODES))
-        lab.follow(lab.follow(said))
+        lab.deploy()
         self.assertEqual(self.etcd.members("10.77.0.14"), list(lab.nodes), "a removed node can join again")
 
         lab.edit("fleet.yaml", "node03, node04]", "node03]")
         lab.hosts("off", "node04")
-        self.assertIn("will still count 4 voters", lab.run("imagegen deploy etcd --remove node04"))
+        self.assertIn("will still count 4 voters", lab.run("imagegen remove etcd/node04"))
         lab.hosts("on", "node04")
         self.assertIn("node04 leaves the fleet", lab.run("imagegen remove etcd/node04 --yes"))
         lab.on("node04", "test ! -e /etc/imagegen -a ! -e /var/lib/imagegen -a ! -e /etc/systemd/system.control")

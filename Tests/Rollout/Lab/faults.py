@@ -98,7 +98,7 @@ class Operator(FaultCase):
         eventually(lambda: self.lab.on("node02", "systemctl show -P SubState imagegen-deploy") == "running")
         run.kill()
         self.resume()
-        self.lab.deploy("--rollback")
+        self.lab.roll_back()
         self.assertEqual(self.lab.versions(), self.old)
 
     def test_05_killed_at_the_health_gate_the_node_goes_back(self):
@@ -222,7 +222,7 @@ class Access(FaultCase):
         self.lab.run(f"""cp -r profiles/etcd formed; sed -i 's/formed: false/formed: true/' formed/fleet.yaml
             echo 'disk: {{layout: lvm, device: {disk}, serial: two, size: 40GiB, volumes: {{root: rest}}}}' >>formed/nodes/node02.yaml""")
         pin = self.lab.fingerprint("node02")
-        install = f"$IMAGEGEN deploy --install --yes --wipe two --profiles formed --out formed-out --pin node02={pin}"
+        install = f"$IMAGEGEN install --yes --wipe two --profiles formed --out formed-out --pin node02={pin}"
         self.assertIn("node02 runs an installed system", self.lab.run(f"{install} node02", 1))
         self.assertIn("one node at a time", self.lab.run(f"{install} etcd", 1))
         self.assertIn("--all", self.lab.run(f"{install} --all", 2))
@@ -321,7 +321,7 @@ class Release(FaultCase):
         said = self.fails("node02 failed", f"it rolled back to release {self.old[1]}")
         self.assertEqual((self.lab.versions(), self.starts()[::2]), (self.old, self.before[::2]))
         self.assertNotIn("--last", said)
-        self.lab.deploy("--rollback")
+        self.lab.roll_back()
 
     def test_22_health_flaps(self):
         flapping = "ready: {command: [/bin/sh, -c, 'rm /run/flap || ! touch /run/flap'], quorum: etcd}"

@@ -13,6 +13,8 @@ from plans import WITHIN
 KEY, PASSWORD = "sha256sum /etc/imagegen/secrets/data-key", "sha256sum /etc/imagegen/secrets/admin"
 ONE_NODE = {"node01": NODES["node01"]}
 HISTORY, KEYS = "/var/lib/imagegen/secrets-history", "/etc/imagegen/keys.d"
+SECRETS_ONLY = "deploy FLEET --secrets-only"
+CHANGES = "deploy FLEET", SECRETS_ONLY, "deploy FLEET --reboot always", "remove node02"
 
 
 class Checkouts(LabCase):
@@ -31,6 +33,9 @@ class Checkouts(LabCase):
 
     def new_store(self):
         return f"rm -rf secrets out; imagegen secrets {self.lab.fleet} --start-anew --yes"
+
+    def adopt(self, options=""):
+        return self.lab.run(f"imagegen secrets adopt {self.lab.fleet} --yes {options}")
 
     def stored(self, name):
         return hashlib.sha256((self.lab.project / "secrets" / self.lab.fleet / "keys" / name).read_bytes()).hexdigest()
@@ -57,11 +62,11 @@ class Checkouts(LabCase):
         find = "find /etc/imagegen /etc/nixos /var/lib/imagegen /run/imagegen /usr/local/bin /root -printf '%p %T@\\n'"
         return [self.lab.on(node, find, check=False) for node in self.nodes]
 
-    def assert_other_changes_nothing(self, reason, goals=("", "--secrets-only", "--rollback", "--reboot always", "--remove node02")):
+    def assert_other_changes_nothing(self, reason, commands=(*CHANGES, "rollback FLEET --last")):
         before = self.traces()
         self.other("mkdir -p out; cp -a ../project/out/.deploy out || true")
-        for goal in goals:
-            said = self.other(f"imagegen deploy {self.lab.fleet} --yes {goal} {self.pins()}", 1)
+        for command in commands:
+            said = self.other(f"imagegen {command.replace('FLEET', self.lab.fleet)} --yes {self.pins()}", 1)
             self.assertRegex(said, f"RO050.*{reason}")
             self.assertEqual(said.count("error["), 1, said)
         self.assertIn("does not trust this checkout", self.other(f"imagegen status {self.lab.fleet}", 0))
@@ -109,9 +114,9 @@ class Trust(Shop):
         revoked = self.lab.run("cut -d ' ' -f 2 secrets/shop/keys/release.pub").strip()
         self.addCleanup(self.lab.on, "node02", f"cd {KEYS}; rm -f revoked threshold ci.pub")
         self.lab.on("node02", f"echo {revoked[1:]} >{KEYS}/revoked")
-        self.assert_other_changes_nothing("revoked:1", ["--secrets-only"])
+        self.assert_other_changes_nothing("revoked:1", [SECRETS_ONLY])
         self.lab.on("node02", f"printf '{revoked.upper()}\\r\\n' >{KEYS}/revoked")
-        self.assert_other_changes_nothing("is revoked", ["--secrets-only", "--start-anew"])
+        self.assert_other_changes_nothing("is revoked", [SECRETS_ONLY, "secrets adopt FLEET"])
         self.other("imagegen secrets shop --release-key ci", 0)
         self.lab.on("node02", f"cd {KEYS}; cat >ci.pub; echo 2 >threshold", text=self.other("cat secrets/shop/keys/release-ci.pub"))
         self.other("imagegen deploy shop --secrets-only --yes", 0)
@@ -126,18 +131,18 @@ class Trust(Shop):
         self.assertRegex(said, "(?s)copy admin, data-key.*cost: one signature is enough")
         self.assertEqual(self.traces(), traces)
         self.assertNotIn(self.stored("admin"), before)
-        self.lab.deploy("--start-anew --without node03")
+        self.adopt("--without node03")
         self.assertEqual([self.stored(name) for name in ("admin", "data-key")], before)
         # A node that comes late does not undo what the others have got since.
         self.replace("admin")
         self.lab.deploy("--without node03")
         self.lab.follow(said, "--yes")
-        self.assertIn("nothing to do", self.lab.deploy("--start-anew"))
+        self.assertIn("nothing to do", self.adopt())
         version = self.lab.release("app")
         self.lab.deploy()
         self.assertEqual((self.lab.versions(), self.running("data-key")), ([version] * 3, {before[1]}))
         self.assertNotIn(before[0], self.running("admin"))
-        self.assert_other_changes_nothing("has the release key", ["--secrets-only"])
+        self.assert_other_changes_nothing("has the release key", [SECRETS_ONLY])
 
 
 class Values(Shop):
@@ -167,13 +172,13 @@ class Values(Shop):
         self.assertIn("stale in this secret store: admin", self.other("imagegen status shop", 0))
 
         third = self.stored("admin")
-        said = self.lab.run("imagegen deploy shop --restore-secret admin")
+        said = self.lab.run("imagegen secrets restore admin")
         self.assertRegex(said, "(?s)restores admin.*cost: admin")
         self.assertEqual(self.running("admin") | {self.stored("admin")}, {third})
         self.lab.follow(said)
         self.assertEqual(self.running("admin") | {self.stored("admin")}, {second})
         self.assertIn(third, self.kept())
-        self.other("imagegen deploy shop --recover-secret admin --yes", 0)
+        self.other("imagegen secrets recover admin --yes", 0)
         self.assertIn("nothing to do", self.other("imagegen deploy shop --secrets-only", 0))
 
         self.assertEqual(self.lab.on("node01", f"find {HISTORY} -perm /077; grep -c {second} {HISTORY}/record || true"), "0")
@@ -207,7 +212,7 @@ class Values(Shop):
         self.assertIn("replaced on node01, node02, node03", self.lab.deploy(status=1))
         self.lab.run("rm secrets/shop/keys/data-key")
         self.assertIn("secrets recover shop/data-key", self.lab.deploy(status=1))
-        self.lab.run("imagegen deploy node01 --recover-secret data-key --yes")
+        self.lab.run("imagegen secrets recover data-key --node node01 --yes")
         self.assertIn("adds data-key", self.lab.deploy())
         self.assertEqual(self.running("data-key"), {old})
 
@@ -220,7 +225,7 @@ class Values(Shop):
         self.assertIn("nothing to do", self.other("imagegen deploy shop --secrets-only", 0))
         self.revert_profile()
         self.lab.deploy()
-        self.lab.deploy("--rollback")
+        self.lab.roll_back()
         self.lab.deploy()
         self.assertEqual(self.running("admin"), {self.stored("admin")})
 
@@ -240,8 +245,7 @@ class Values(Shop):
         self.lab.release("app")
         before = self.traces()
         self.assertIn("RO053]: node03", self.lab.deploy(status=1))
-        self.assertIn("did you mean admin?", self.lab.deploy("--restore-secret admn", 1))
-        self.assertIn("cannot be combined", self.lab.deploy("--start-anew --rollback", 2))
+        self.assertIn("did you mean admin?", self.lab.run("imagegen secrets restore admn --yes", 1))
         self.assertEqual(self.traces(), before)
 
 
@@ -282,7 +286,7 @@ class Sealed(Shop):
         said = self.other("echo p2 | imagegen secrets set pay; imagegen deploy shop --secrets-only --yes", 1)
         self.assertRegex(said, "RO051.* of mail ")
         self.assertEqual(self.variables(), ["APP_MAIL=m2", "APP_PAY=p1"])
-        self.lab.deploy("--restore-secret mail")
+        self.lab.run("imagegen secrets restore mail --yes")
         self.assertEqual(self.variables(), ["APP_MAIL=m1", "APP_PAY=p1"])
         self.assertEqual(self.lab.run("test ! -e secrets/shop/keys/mail; imagegen secrets show mail").strip(), "m1")
 
@@ -296,7 +300,7 @@ class Sealed(Shop):
 
     def test_4_starting_anew_rescues_given_secrets(self):
         self.lab.run(self.new_store(), None)
-        self.lab.deploy(f"--start-anew {self.pins()}")
+        self.adopt(self.pins())
         self.assertIn("nothing to do", self.lab.deploy())
 
 
@@ -318,7 +322,7 @@ class NixOS(Checkouts):
 
     def test_1_nodes_without_keys_refuse_a_second_store(self):
         self.other(self.new_store(), 0)
-        self.assert_other_changes_nothing("are not those of", ["", "--secrets-only", "--reboot always", "--remove node02"])
+        self.assert_other_changes_nothing("are not those of", CHANGES)
 
     def test_2_a_host_key_stays_and_a_replaced_password_is_kept(self):
         self.lab.on("node02", "cd /etc/ssh; rm ssh_host_*; ssh-keygen -q -t ed25519 -N '' -f ssh_host_ed25519_key; systemctl restart ssh")
@@ -329,7 +333,7 @@ class NixOS(Checkouts):
         self.assertEqual(self.host_keys(), before)
         self.assertIn("nothing to do", self.lab.deploy())
         self.assertIn("RO051", self.other(f"imagegen deploy etcd --secrets-only --yes {self.pins()}", 1))
-        self.lab.deploy("--restore-secret token")
+        self.lab.run("imagegen secrets restore token --yes")
         self.assertEqual(self.running("token") | {self.stored("token")}, {old})
 
     def test_3_nodes_with_keys_refuse_a_second_store(self):

@@ -46,7 +46,7 @@ class Checkouts(DeployedCase):
         before = self.lab.versions()
         self.lab.release("app")
         self.lab.deploy()
-        self.other("cp -a ../project/{profiles,secrets} .; imagegen deploy shop --rollback --yes")
+        self.other("cp -a ../project/{profiles,secrets} .; imagegen rollback shop --last --yes")
         self.assertEqual(self.lab.versions(), before)
 
     def test_the_same_sequence_is_shown_to_its_checkout_and_waived_by_another(self):
@@ -127,7 +127,7 @@ class Failures(DeployedCase):
         self.assertEqual([self.changes(node)[0]["result"] for node in NODES], ["done", "failed", "not-started"])
         self.share()
         for said in ("1 node returned", "nothing to roll back"):
-            self.assertIn(said, self.other("imagegen deploy shop --rollback --yes", 0))
+            self.assertIn(said, self.other("imagegen rollback shop --last --yes", 0))
             self.assertEqual(self.lab.versions(), self.before)
 
     def test_a_node_that_goes_back_by_itself_says_so(self):
@@ -155,7 +155,7 @@ class Failures(DeployedCase):
             self.lab.on(node, "rm -f /var/lib/imagegen/history /etc/imagegen/sets/*/earlier")
         self.share()
         for said in ("2 nodes returned", "nothing to roll back"):
-            self.assertIn(said, self.other("imagegen deploy shop --rollback --yes", 0))
+            self.assertIn(said, self.other("imagegen rollback shop --last --yes", 0))
             self.assertEqual(self.lab.versions(), self.before)
 
 

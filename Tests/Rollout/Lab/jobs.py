@@ -1,4 +1,4 @@
-"""The commands that were options of `deploy`, and a fleet that is reached while its profiles are broken."""
+"""Restarts, a second secret store, and a fleet that is reached while its profiles are broken."""
 
 import json
 

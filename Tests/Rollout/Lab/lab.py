@@ -102,7 +102,7 @@ class Lab:
             "LAB": str(self.directory), "SSH_AUTH_SOCK": f"{self.directory}/agent", "XDG_RUNTIME_DIR": str(self.directory),
             "PATH": f"{self.directory}/bin:{os.environ['PATH']}"}
         # The hosts have this machine's clock, which may not be synchronised.
-        self.program("imagegen", 'case $* in *ND035* | *--remove*) ;; deploy* | restart* | upgrade* | rollback*--last* | "secrets restore"*)\n'
+        self.program("imagegen", 'case $* in *ND035*) ;; deploy* | restart* | upgrade* | rollback*--last* | "secrets restore"*)\n'
                      'set -- "$@" --skip ND035 ;; esac\nexec "$IMAGEGEN" "$@"')
         self.commands = []
         if (self.profiles / "fetch-program").exists():
@@ -169,6 +169,10 @@ class Lab:
 
     def deploy(self, options="", status=0):
         return self.run(f"imagegen deploy {self.fleet} --yes {options}", status)
+
+    def roll_back(self, options="", status=0):
+        """Takes the last rollout back."""
+        return self.run(f"imagegen rollback {self.fleet} --last --yes {options}", status)
 
     def follow(self, said, word="imagegen"):
         """Runs the first command with this word that a message offers."""

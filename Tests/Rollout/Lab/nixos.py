@@ -61,7 +61,7 @@ class Update(NixOSCase):
         self.assertEqual([verb for line in calls for verb in ("eval", "build", "copy") if verb in line.split()],
                          ["eval", "build", "copy"])
         self.assertIn("nothing to do", self.lab.deploy())
-        self.lab.deploy("--rollback")
+        self.lab.roll_back()
         self.assertEqual(self.systems(), old)
 
     def test_a_slow_service_gets_its_time_to_start(self):

@@ -59,7 +59,7 @@ class WaysBack(AppCase):
             self.assertEqual(self.public(), first)
             self.deploy("sed -i 's/^exit; //' start", options)
             self.assertEqual(self.public(), ["new"])
-            lab.deploy(f"--rollback {options}")
+            lab.roll_back(options)
             self.assertEqual(self.public(), first)
 
 

@@ -95,7 +95,7 @@ class HostKey(SingleNodeCase):
         fingerprint = self.lab.on(NODE, f"ssh-keygen -lf {key}").split()[1]
         self.lab.deploy(f"--pin {NODE}={fingerprint}")
         # The earlier system finds the store's key in /etc/ssh, which is no longer pinned.
-        self.assertIn(f"copies its host key to /etc/ssh/{KEY}", self.lab.deploy("--rollback"))
+        self.assertIn(f"copies its host key to /etc/ssh/{KEY}", self.lab.roll_back())
         self.assert_key_is_in("/etc/ssh", fingerprint)
         self.assertIn("keeps its own host key", self.move_to("/var/lib/secrets"))
         self.assert_key_is_in("/var/lib/secrets", fingerprint)

@@ -163,7 +163,7 @@ class OwnHost(OneHost):
         self.assertEqual(self.on("cat /etc/hosts"), HOSTS)
         self.assertEqual(self.on("apt-mark showauto helper"), "helper")
         self.assertEqual(self.on("find /etc/sysctl.d /etc/apt/apt.conf.d -name '*imagegen*'"), "")
-        self.stack.deploy("--rollback")
+        self.stack.roll_back()
         self.assertEqual(self.settings(), ["2048", "31"])
         self.assertEqual(self.on("apt-mark showauto helper"), "")
 

@@ -38,19 +38,19 @@ class Cluster(StackCase):
         [node] = [node for node, replica in zip(NODES, self.everywhere("select pg_is_in_recovery()"), strict=True) if replica == "f"]
         return node, int(self.ask("select pg_walfile_name(pg_current_wal_lsn())", node)[0][:8], 16)
 
-    def deploy_under_writes(self, name, options=""):
+    def deploy_under_writes(self, name, command="deploy"):
         """Each acknowledged number has to reach every node."""
         with Writer(self.connect, lambda connection, number: connection.ask(f"insert into numbers values ({number})")) as writer:
-            said = self.stack.deploy(options)
+            said = self.stack.type(f"imagegen lab {command} patroni --yes")
         self.assertEqual(writer.lost(self.ask("select * from numbers")), set())
         eventually(lambda: not any(writer.lost(rows.split()) for rows in self.everywhere("select * from numbers")))
         figure(f"patroni-{name}-writes", len(writer.acknowledged))
         figure(f"patroni-{name}-longest-pause-ms", writer.longest_pause_ms)
         return said
 
-    def restarts_with_one_switchover(self, name, options=""):
+    def restarts_with_one_switchover(self, name, command="deploy"):
         (former, timeline), starts = self.primary(), self.starts("patroni")
-        said = self.deploy_under_writes(name, options)
+        said = self.deploy_under_writes(name, command)
         self.assertEqual(self.starts("patroni") & starts, set())
         primary, now = self.primary()
         self.assertEqual(now, timeline + 1, said)
@@ -80,14 +80,14 @@ class Cluster(StackCase):
         self.assertEqual(state(), before)
 
     def test_3_a_restart_causes_one_switchover(self):
-        self.restarts_with_one_switchover("restart", "--restart db")
+        self.restarts_with_one_switchover("restart", "restart db")
 
     def test_4_so_does_a_release_that_changes_the_unit(self):
         self.stack.release(("services/db.yaml", "\nports:", "\nlimits: {nofile: 8192}\nports:"))
         self.restarts_with_one_switchover("release")
 
     def test_5_a_node_that_is_elected_during_the_rollout_goes_last(self):
-        run = self.stack.start("exec imagegen lab deploy patroni --yes --restart db").until(": restarts").signal(signal.SIGSTOP)
+        run = self.stack.start("exec imagegen lab restart db patroni --yes").until(": restarts").signal(signal.SIGSTOP)
         first, second, third = re.findall(r"^ +(pg\d) .*restarts", run.log.read_text(), re.MULTILINE)
         self.stack.on(third, f"patronictl -c /etc/patroni/config.yml switchover --leader {third} --candidate {second} --force")
         # The firewall admits only peers to Patroni's API.

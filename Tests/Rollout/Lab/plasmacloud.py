@@ -66,7 +66,7 @@ class Runbook(LabCase):
         read = "curl -fsS --cacert /run/credentials/chainfire.service/tls.ca https://node02.plasma.local:2379/api/v1/kv/drill"
         self.assertEqual(lab.on("node02", read), written)
 
-        lab.deploy("--remove node03")
+        lab.run("imagegen remove node03 --yes")
         for service in ("chainfire", "flaredb"):
             members = lab.run(f"imagegen run node01 {service}.members", 1)
             self.assertEqual([f'"{node}"' in members for node in NODES], [True, True, False])

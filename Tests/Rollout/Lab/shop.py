@@ -166,7 +166,7 @@ class Shop(ShopCase):
         said = self.stack.type("imagegen lab deploy web1 --yes")
         self.assertSays(said, f"loses access as keeper: {self.fingerprint('first')} first@my.example",
                         f"gains access as keeper: {self.fingerprint('second')} second@my.example")
-        self.assertSays(self.stack.deploy("--rollback", 1), "ND051", self.fingerprint("first"))
+        self.assertSays(self.stack.roll_back(status=1), "ND051", self.fingerprint("first"))
         self.assertIn("Permission denied", self.login("first", "true", 255))
         self.assertIn("uid=0", self.login("second", "sudo -n id"))
         self.assertEqual(self.stack.on("web1", "cat /proc/sys/net/core/somaxconn"), "2048")
@@ -183,7 +183,7 @@ class Shop(ShopCase):
         version = self.stack.release(("services/app.yaml", "tasks:\n", "tasks:\n" + task))
         self.assertSays(self.stack.type("imagegen lab deploy web1 --yes"), "task app.price is one-way")
         self.assertEqual(self.sql("select count(price) from items"), "0")
-        said = self.stack.deploy("--rollback", 1)
+        said = self.stack.roll_back(status=1)
         self.assertSays(said, "the one-way task app.price has run")
         self.assertEqual(self.release_of("web1"), version)
         self.stack.follow(said, "--skip")

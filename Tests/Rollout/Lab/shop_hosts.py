@@ -87,7 +87,7 @@ class Units(OneHost):
         self.assertEqual(self.on("systemctl is-active nginx", 3), "inactive")
         self.stack.type("imagegen lab off web1; imagegen lab on web1")
         self.assertEqual(self.on("systemctl is-active nginx", 3), "inactive")
-        self.stack.deploy("--rollback")
+        self.stack.roll_back()
         self.assertIn("Welcome to nginx", self.on("exec 3<>/dev/tcp/127.0.0.1/80; printf 'GET /\\r\\n' >&3; cat <&3"))
         self.assertEqual(self.on("systemctl is-enabled nginx"), "enabled")
 
@@ -133,7 +133,7 @@ unit: {Service: {ExecStop: +/bin/cp /etc/saver.conf /run/saved}}
         self.stack.release(("services/keeper.yaml", "exit 1", "exec sleep infinity"))
         self.stack.deploy()
         self.on("rm /run/saved")
-        self.stack.deploy("--rollback")
+        self.stack.roll_back()
         self.assertEqual(self.on("cat /run/saved"), "saved")
 
     def test_5_it_runs_again_if_the_switch_fails_or_is_killed_after_its_stop(self):
@@ -219,7 +219,7 @@ class Repository(OneHost):
         before = [self.process("web1", unit) for unit in ("greeter", "ssh")]
         self.publish(2)
         self.assertIn("nothing to do", self.stack.deploy())
-        self.assertSays(self.stack.deploy("--upgrade"), "an upgrade is not rolled back")
+        self.assertSays(self.stack.type("imagegen lab upgrade shop --yes"), "an upgrade is not rolled back")
         self.assertEqual(self.version(), "2")
         self.assertNotEqual(self.process("web1", "greeter"), before[0])
         self.assertEqual(self.process("web1", "ssh"), before[1])
@@ -354,7 +354,7 @@ class Faults(OneHost):
         self.add("memcached")
         self.stack.deploy()
         eventually(lambda: self.on("systemctl is-active memcached", None) == "active")
-        self.assertSays(self.stack.deploy("--rollback"), "packages stay: memcached")
+        self.assertSays(self.stack.roll_back(), "packages stay: memcached")
         self.power_cycle()
         self.assertServes(self.before)
         self.assertTrue(self.is_installed("memcached"))
@@ -369,7 +369,7 @@ class Faults(OneHost):
         self.assertServes(self.before)
         self.stack.follow(self.stack.follow(self.stack.type("imagegen lab status")), "--yes")
         self.assertServes(version)
-        self.stack.deploy("--rollback")
+        self.stack.roll_back()
         self.assertEqual(self.on("systemctl is-enabled cron", 1), "disabled")
         self.assertEqual(self.on("systemctl is-active cron", 3), "inactive")
 

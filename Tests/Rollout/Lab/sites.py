@@ -276,7 +276,7 @@ class Installation(SiteCase):
         lab.run(f"imagegen deploy shop --pin node01={own}", None)
         lab.run("imagegen secrets shop")
         self.answers()
-        install = f"$IMAGEGEN deploy node01 --install --yes --wipe one --pin node01={own} 2>&1"
+        install = f"$IMAGEGEN install node01 --yes --wipe one --pin node01={own} 2>&1"
         self.assertRegex(lab.run(install, 1), "node01 has no system to install.*\n.*error: no such option")
         self.assertEqual(lab.fingerprint("node01"), own)
         lab.program("nix", "echo []")

@@ -51,6 +51,10 @@ class Stack:
     def deploy(self, options: str = "", status: int | None = 0) -> str:
         return self.type(f"imagegen lab deploy {self.fleet} --yes {options}", status)
 
+    def roll_back(self, status: int = 0) -> str:
+        """Takes the last rollout back."""
+        return self.type(f"imagegen lab rollback {self.fleet} --last --yes", status)
+
     def follow(self, said: str, word: str = "imagegen", status: int | None = 0) -> str:
         """Types the first command with this word that a message offers."""
         return self.type(offered_command(said, word), status)

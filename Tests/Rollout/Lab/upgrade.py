@@ -57,7 +57,7 @@ class Former(etcd.EtcdCase):
         version = self.lab.release()
         self.lab.deploy()
         self.assertEqual(self.lab.versions(), [version] * 3)
-        self.lab.deploy("--rollback")
+        self.lab.roll_back()
         self.assertEqual(self.lab.versions(), ["0.1.0"] * 3)
 
 
@@ -87,8 +87,8 @@ class Deployed(etcd.EtcdCase):
         self.assertEqual(self.installers(), {f"imagegen-install {self.version}"})
 
     def test_2_its_last_rollout_is_taken_back(self):
-        self.assertEqual(self.lab.run("imagegen deploy etcd --rollback --out other").count("0.2.0 -> 0.1.0"), 3)
-        self.lab.deploy("--rollback")
+        self.assertEqual(self.lab.run("imagegen rollback etcd --last --out other").count("0.2.0 -> 0.1.0"), 3)
+        self.lab.roll_back()
         self.assertEqual(self.lab.versions(), ["0.1.0"] * 3)
         self.assertNotIn(f"imagegen-install {self.version}", self.installers())
 
@@ -97,7 +97,7 @@ class Deployed(etcd.EtcdCase):
         self.lab.deploy()
         self.assertEqual(self.lab.versions(), [version] * 3)
         self.assert_all_restarted(before)
-        self.lab.deploy("--rollback")
+        self.lab.roll_back()
         self.assertEqual(self.lab.versions(), ["0.1.0"] * 3)
 
 

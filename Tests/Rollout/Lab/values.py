@@ -128,7 +128,7 @@ class Debian(ValuesCase):
         self.lab.edit("services/app.yaml", "@mail", "@elsewhere")
         self.lab.deploy()
         self.assertIn("@elsewhere", self.environment()["URL"])
-        self.lab.deploy("--rollback")
+        self.lab.roll_back()
         self.assertIn("@mail", self.environment()["URL"])
 
 
@@ -144,7 +144,7 @@ class NixOS(ValuesCase):
         lab.program("nixos-anywhere", f"""set -e; while [ "$1" != --extra-files ]; do shift; done
             echo "$2" >$LAB/lent; cp -a "$2/." $LAB/extra-files; cp "$5" $LAB/passphrase
             cp -r "$2/." {lab.hosts.root(NODE)}""")
-        lab.run(f'umask 077; "$IMAGEGEN" deploy {NODE} --install --yes --wipe one --pin {NODE}={lab.fingerprint(NODE)}')
+        lab.run(f'umask 077; "$IMAGEGEN" install {NODE} --yes --wipe one --pin {NODE}={lab.fingerprint(NODE)}')
         self.assertEqual((lab.directory / "passphrase").read_text(), self.password + "\n")
         lab.run(f"""[ ! -e "$(dirname "$(cat $LAB/lent)")" ]; imagegen build bare --extra-files --out $LAB/plain
             list() {{ cd $1 && find . -printf '%p %m %s\\n' | sort; }}

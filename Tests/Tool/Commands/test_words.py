@@ -67,14 +67,6 @@ class Help(ProjectCase):
 
 
 class Operands(ProjectCase):
-    def test_a_fleet_may_be_named_like_a_subcommand(self):
-        self.edit("fleet.yaml", "name: shop", "name: set")
-        self.type("imagegen secrets set; imagegen secrets set --check; echo 00 | imagegen secrets show set/token")
-
-    def test_a_subcommand_may_follow_two_dashes(self):
-        self.type("imagegen secrets shop")
-        self.assertEqual(self.type("imagegen secrets -- show token"), self.type("imagegen secrets show token"))
-
     def test_no_message_repeats_a_value(self):
         for words in "set token hunter2", "set token=hunter2", "sett token hunter2":
             self.assertNotIn("hunter2", self.type(f"imagegen secrets {words}", 2))

@@ -81,15 +81,8 @@ class SystemManager(CycleCase):
         files = PANEL | {"panel.service": PANEL["panel.service"] + "[Install]\nWantedBy=multi-user.target\n"}
         self.assertEqual(self.severities(files), ["error"])
 
-    def test_what_accepted_the_note_accepts_the_warning(self):
-        commented = PANEL["panel-worker.socket"].replace("After=", "# imagegen: ignore[GR006] known\nAfter=")
-        self.assertEqual(self.cycles(PANEL, "--ignore", "GR006"), [])
-        self.write(PANEL | {"panel-worker.socket": commented})
-        self.assertEqual([finding for finding in self.lint(".") if finding["code"][:2] in ("GR", "SY")], [])
+    def test_a_baseline_of_the_note_accepts_the_warning(self):
         self.assertEqual(self.cycles(PANEL | {"known.json": BASELINE_OF_THE_NOTE}, "--baseline", "known.json"), [])
-
-    def test_a_project_that_made_the_note_an_error_still_fails(self):
-        self.assertEqual(self.severities(PANEL | {".imagegen.yaml": "lint: {severity: {GR006: error}}"}), ["error"])
 
 
 class UserManager(CycleCase):

@@ -153,7 +153,6 @@ class Findings(ReviewCase):
     def test_every_way_to_hide_a_finding_is_named(self):
         for way in ("echo 'lint: {ignore: [SY001]}' > .imagegen.yaml",
                     "echo 'lint: {ignore: [SY001]}' > units/.imagegen.yaml",
-                    "echo 'lint: {severities: former}' > .imagegen.yaml",
                     "echo 'lint: {severity: {SY001: warning}}' > .imagegen.yaml",
                     "sed -i '3i # imagegen: ignore[SY001] fine' units/job.service",
                     "echo 'lint: {baseline: known.json}' > .imagegen.yaml; imagegen lint --write-baseline ."):

@@ -10,7 +10,7 @@ from .sandbox import Result
 SHOWN_LINES = 20
 SHOWN_COLUMNS = 240
 BOOT_SERVER = r"^imagegen (publish|boot|prove|serve)\b"
-ARMING = r"^imagegen (boot arm|publish .*--arm)\b"
+ARMING = r"^imagegen boot arm\b"
 NEW_SECRETS = r"^imagegen (secrets(?! (show|set|accept|rename|remove)\b)|operators add|lab up)\b"
 
 

@@ -85,6 +85,10 @@ def prepare_project(baseline: Baseline) -> Tree:
     return baseline.load_record(Scenario("project", [], files, [*TABLES["preparation"], COMMIT_ALL, "rm -f ../calls"])).files
 
 
+def find_skipped_options(command: str) -> set[str]:
+    return {"--help", "--version", *TABLES["removed"].get(command, [])}
+
+
 def read_options(command: str, completions: str) -> Iterator[Option]:
     matches = [match for word in shlex.split(completions.replace("\\\n", "")) if (match := COMPLETION.fullmatch(word))]
     long_names = {match[0].partition("[")[2]: match[1] for match in matches if match[1].startswith("--")}
@@ -93,7 +97,7 @@ def read_options(command: str, completions: str) -> Iterator[Option]:
         long_name = long_names[match[0].partition("[")[2]]
         value = TABLES["values"].get(f"{command} {long_name}", TABLES["values"].get(long_name))
         choices = re.search(r":\(([a-z0-9 -]+)\)$", action)
-        if long_name in ("--help", "--version"):
+        if long_name in find_skipped_options(command):
             continue
         if not takes_value:
             yield Option(name, [None])
@@ -109,7 +113,7 @@ def require_all_options(command: str, options: list[Option], baseline: Baseline)
     """Raises an error if the help of a command has an option that no command line uses."""
     help_text = baseline.read_output(f"{SHOW_HIDDEN} imagegen {command} --help")
     described = set(re.findall(r"(?m)^  (?:-\w,|   ) (--[a-z-]+)", help_text))
-    missing = described - {"--help", "--version"} - {option.name for option in options}
+    missing = described - find_skipped_options(command) - {option.name for option in options}
     # A command that only groups others has no completions of its own.
     if missing and options:
         raise ComparisonError(f"no command line has `{command} {min(missing)}`")
