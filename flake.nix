@@ -1,5 +1,5 @@
 # imagegen for NixOS. The flake does not compile imagegen, but takes the program from the tarball of a release:
-#   nix run --override-input package file://$PWD/dist/imagegen-0.6.0-linux-x86_64.tar.gz . -- lint units
+#   nix run --override-input package file://$PWD/dist/imagegen-0.7.0-linux-x86_64.tar.gz . -- lint units
 {
   description = "imagegen turns a short YAML profile into everything a Linux server needs to boot and run.";
 

@@ -4,7 +4,7 @@ public import InstallerCalls
 /// The program `imagegen-install`, which runs one command on a node.
 public enum InstallerProgram {
   /// The program's version, which is that of the tool that ships it.
-  public static let version: String = "0.6.0"
+  public static let version: String = "0.7.0"
 
   /// Returns whether a command keeps running when its connection is lost.
   ///
