@@ -62,6 +62,9 @@ public struct Diagnostic: Error, Hashable, Sendable {
   public var name: String
   /// How bad it is.
   public var severity: Severity
+  /// Whether this is an error in a profile that is understood in full. Nothing may be built from such a profile, but the
+  /// commands that work on running nodes in an emergency take the error for a warning.
+  public var stopsOnlyReleases: Bool
   /// Short, lower case, no full stop.
   public var message: String
   /// The line a person can change; `nil` for findings about the command line or the environment.
@@ -92,6 +95,7 @@ public struct Diagnostic: Error, Hashable, Sendable {
     self.formerCode = rule.splitFrom
     self.name = rule.name
     self.severity = severity ?? rule.severity
+    stopsOnlyReleases = rule.stopsOnlyReleases && self.severity == .error
     self.message = message
     self.span = span
     self.related = related

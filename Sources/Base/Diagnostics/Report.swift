@@ -33,6 +33,15 @@ public struct Report: Sendable {
     return found
   }
 
+  /// Returns the same findings, with another severity for those that pass a test.
+  public func settingSeverity(to severity: Severity, where isAffected: (Diagnostic) -> Bool) -> Report {
+    var report = self
+    for index in diagnostics.indices where isAffected(diagnostics[index]) {
+      report.diagnostics[index].severity = severity
+    }
+    return report
+  }
+
   /// Whether anything at error level was found.
   public var hasErrors: Bool { diagnostics.contains { $0.severity == .error } }
 

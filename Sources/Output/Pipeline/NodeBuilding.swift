@@ -31,7 +31,8 @@ public enum NodeBuilding {
   ) -> Checked<NodeProducts> {
     // Resolve the node.
     let resolution = FleetLoading.node(name, in: context)
-    var report = resolution.report
+    // The profiles may have been read leniently, for a command that only sends secrets.
+    var report = resolution.report.settingSeverity(to: .error, where: \.stopsOnlyReleases)
     report.merge(context.shipping)
     guard let resolved = resolution.value, !report.hasErrors else { return Checked(nil, report) }
     let node = resolved.node

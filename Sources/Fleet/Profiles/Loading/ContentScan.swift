@@ -85,20 +85,21 @@ enum ContentScan {
       ContentScan.hasCredentials(text) && hasPasswordInURL(text, endingAt: \.isNewline)
     }
 
-    /// Reports a password in any URL of a text. Earlier versions checked only the first URL.
+    /// Reports a password in a URL that is not the first of its text.
     private mutating func reportPasswordInLaterURL(
       of text: String, at span: Span, key: String, isCommand: Bool
     ) {
       guard text.utf8.contains(UInt8(ascii: "@")),
         hasPasswordInURL(text, endingAt: { $0.isWhitespace || "\"',;?".contains($0) })
       else { return }
-      report.add(
-        Diagnostic(
-          isCommand ? ContentRules.secretInCommand : ContentRules.secretInProfile,
-          "\(key.isEmpty ? "this" : key) contains a URL with a password in plain text", at: span,
-          help: isCommand
-            ? ContentScan.commandHelp : ContentScan.help(on: key, isVariable: inVariables, isURL: true),
-          severity: compatibility.includes(.passwordsInAllURLs) ? .error : .warning))
+      var finding = Diagnostic(
+        isCommand ? ContentRules.secretInCommand : ContentRules.secretInProfile,
+        "\(key.isEmpty ? "this" : key) contains a URL with a password in plain text", at: span,
+        help: isCommand
+          ? ContentScan.commandHelp : ContentScan.help(on: key, isVariable: inVariables, isURL: true),
+        severity: compatibility.includes(.passwordsInAllURLs) ? .error : .warning)
+      finding.stopsOnlyReleases = true
+      report.add(finding)
     }
 
     private func hasPasswordInURL(_ text: String, endingAt isEnd: (Character) -> Bool) -> Bool {

@@ -22,7 +22,9 @@ struct ProfileDocument {
     _ path: String, kind: DocumentKind, name: Name?, source: SourceID, reading: ProfileReading,
     compatibility: Compatibility
   ) -> ProfileDocument {
-    var document = read(path, kind: kind, name: name, source: source, compatibility: compatibility)
+    var document = read(
+      path, unsaved: nil, kind: kind, name: name, source: source, reading: reading,
+      compatibility: compatibility)
     guard reading == .salvaging, document.report.hasErrors else { return document }
     let directory: Substring = WorkingFolder().absolute(path).split(separator: "/").dropLast().last ?? ""
     document.salvage(
@@ -33,13 +35,14 @@ struct ProfileDocument {
   }
 
   private static func read(
-    _ path: String, unsaved: [UInt8]? = nil, kind: DocumentKind, name: Name?, source: SourceID,
+    _ path: String, unsaved: [UInt8]?, kind: DocumentKind, name: Name?, source: SourceID,
+    reading: ProfileReading,
     compatibility: Compatibility
   ) -> ProfileDocument {
     do throws(HostError) {
       let bytes: [UInt8] =
         if let unsaved { unsaved } else { try HostFile.read(path, limit: ProfileLimits.fileBytes) }
-      var document = parse(bytes, kind: kind, source: source, compatibility: compatibility)
+      var document = parse(bytes, kind: kind, source: source, reading: reading, compatibility: compatibility)
       document.digest = SHA256.digest(of: bytes)
       if let tree = document.tree, let name { document.take(nameReport(tree, kind: kind, file: name)) }
       return document
@@ -61,7 +64,8 @@ struct ProfileDocument {
   ///
   /// A fleet's file names its own version, so `compatibility` applies only to the other kinds.
   static func parse(
-    _ bytes: [UInt8], kind: DocumentKind, source: SourceID, compatibility: Compatibility = .unversioned
+    _ bytes: [UInt8], kind: DocumentKind, source: SourceID, reading: ProfileReading = .strict,
+    compatibility: Compatibility = .unversioned
   ) -> ProfileDocument {
     let parsed = YAMLDocument.parse(bytes, source: source)
     var document = ProfileDocument(
@@ -81,8 +85,9 @@ struct ProfileDocument {
     tree = validation.canonicalForms.applied(to: tree)
     document.tree = tree
     if !kind.isComposed, hasName { validation.report.merge(Completeness.report(on: tree, as: kind.schema)) }
-    let content = ContentScan.report(
-      on: tree, compatibility: kind == .fleet ? Compatibility(fleetDocument: tree) : compatibility)
+    let content = reading.weigh(
+      ContentScan.report(
+        on: tree, compatibility: kind == .fleet ? Compatibility(fleetDocument: tree) : compatibility))
     // A placeholder says it all: of course it is no address.
     let placeholders = content.diagnostics.filter { $0.code == ContentRules.placeholder.code }
     let said = Set((placeholders + document.report.diagnostics).compactMap(\.span))
@@ -142,6 +147,7 @@ extension ProfileDocument {
         compatibility: file.compatibility)
       : read(
         file.path, unsaved: file.unsaved, kind: .node, name: file.name, source: file.source,
+        reading: file.reading,
         compatibility: file.compatibility)
   }
 }

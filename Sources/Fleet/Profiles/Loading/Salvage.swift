@@ -2,14 +2,6 @@ internal import Diagnostics
 internal import FleetModel
 internal import YAMLSources
 
-/// What becomes of profiles that have errors.
-public enum ProfileReading: Sendable {
-  /// Nothing is made of a file that has one.
-  case strict
-  /// Wrong entries are left out, so that an operator can still reach the nodes. Nothing may be built from the result.
-  case salvaging
-}
-
 /// An entry of a profile that was left out.
 struct Damage: Sendable {
   /// The keys that lead to it; none for the whole file.
@@ -55,7 +47,7 @@ extension ProfileDocument {
     if let bytes, YAMLDocument.parse(bytes, source: source).report.hasErrors {
       let text: YAMLSalvage = YAMLSalvage(bytes)
       damage = text.lost.map { Damage(path: $0, finding: first) }
-      readable = Self.parse(text.bytes, kind: kind, source: source)
+      readable = Self.parse(text.bytes, kind: kind, source: source, reading: .salvaging)
     }
     let start: Span = Span(source: source, start: 0, end: 0)
     var salvaged: YAMLNode = YAMLNode(content: .mapping([]), span: start)

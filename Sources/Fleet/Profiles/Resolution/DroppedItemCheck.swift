@@ -18,7 +18,7 @@ struct DroppedItem: Hashable, Sendable {
 /// Reports the services, packages and ssh keys that nodes lose because a list replaces an inherited one.
 struct DroppedItemCheck {
   static let rule: Rule = .init(
-    "PR147", "inherited-item-dropped", since: "0.5.0",
+    "PR147", "inherited-item-dropped", since: "0.5.0", stopsOnlyReleases: true,
     finds:
       "A list of `services`, `packages` or `authorized-keys` that replaces an inherited list, so that a node loses an item.",
     why: """

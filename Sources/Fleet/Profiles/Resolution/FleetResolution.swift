@@ -94,7 +94,7 @@ public struct FleetResolution {
       findUnusedServices(Set(runners.keys).union(fleet.groups.values.map(\.service.value)))
       report.merge(effects.report)
     }
-    report.merge(droppedItems.report(compatibility: fleet.compatibility))
+    report.merge(profiles.reading.weigh(droppedItems.report(compatibility: fleet.compatibility)))
     if !fleet.hasOwnFlake, profiles.fleet[FleetKeys.release]?[written: ReleaseKeys.from] != nil {
       let git = GitRelease(
         sources: sources, profilePaths: profiles.filePaths, isValidVersion: Grammar.fileName.accepts)
@@ -133,7 +133,7 @@ public struct FleetResolution {
       let checked = PayloadInspection.inspect(template)
       resolution.report.merge(decoder.report)
       // A payload that is missing here says nothing about a node that runs.
-      if resolution.profiles.reading == .strict { resolution.report.merge(checked.report) }
+      if resolution.profiles.reading != .salvaging { resolution.report.merge(checked.report) }
       guard !decoder.report.hasErrors else { return template }
       return SourceInspection(reader: resolution.sources, compatibility: resolution.profiles.compatibility)
         .inspect(checked.value ?? template)

@@ -28,7 +28,7 @@ enum IntentRules {
     instead: "kernel: {modules: [overlay]}  # and `modprobe overlay` on the node after the deploy",
     ignoreWhen: "The node has booted, or was installed, since the key changed.")
   static let pathAsSecret = Rule(
-    "PR102", "path-as-secret", since: "0.2.0",
+    "PR102", "path-as-secret", since: "0.2.0", stopsOnlyReleases: true,
     finds: "The path of a secret's file in a variable, key or option that is named like the secret itself.",
     why: """
       The program takes the path for its password, and anyone can guess that. If the program does expect a path \
@@ -93,7 +93,7 @@ enum IntentRules {
       "state: {data: 1GiB}\ntasks: {migrate: {when: before-rollout, run-as: service, script: ./migrate}}",
     ignoreWhen: "The task needs root. Say so with `run-as: root`.")
   static let stateOfInstances: Rule = Rule(
-    "PR144", "state-of-instances", since: "0.4.0",
+    "PR144", "state-of-instances", since: "0.4.0", stopsOnlyReleases: true,
     finds: "A `state` reference in the command, a variable or a file of a service with `instances`.",
     why: """
       The program gets the directory above those of the instances, and cannot write there. A task may name that directory \

@@ -16,6 +16,9 @@ struct RolloutRunner {
   private let command: any RolloutCommand
   private let fleets: FleetRunner
 
+  /// The letters in front of the codes of all rules about secrets and certificates.
+  private static let secretRuleFamily: String = "CE"
+
   private var session: Session { fleets.session }
   private var consent: ConsentOptions { command.planning.consent }
 
@@ -37,12 +40,14 @@ struct RolloutRunner {
     }
     let runner = RolloutRunner(command: command, fleets: fleets)
     for part in selection.parts where !fleets.report.hasErrors {
+      var isBuildOutdated = false
       if command.payload.needsBuild, !command.planning.isOffline {
         let findings = try await runner.buildNodes(of: part)
-        fleets.report.merge(findings)
+        isBuildOutdated = findings.hasErrors
+        fleets.report.merge(command.payload == .secrets ? sparingSecrets(from: findings) : findings)
       }
       try await fleets.withConnectedFleet(of: part, offering: command.repeatedCommand(for: part)) { fleet in
-        try await runner.updateNodes(of: part, in: fleet)
+        try await runner.updateNodes(of: part, in: fleet, isBuildOutdated: isBuildOutdated)
       }
     }
     return fleets
@@ -57,6 +62,13 @@ struct RolloutRunner {
     return report.only(.warning).filter { !omittedCodes.contains($0.code) }
   }
 
+  /// Returns a build's findings for a rollout that sends only secrets, which an error in the release does not stop.
+  ///
+  /// A profile that is not understood still stops it, when the nodes are loaded.
+  private static func sparingSecrets(from findings: Report) -> Report {
+    findings.settingSeverity(to: .warning) { $0.severity == .error && $0.code.family != secretRuleFamily }
+  }
+
   /// Builds the selected nodes of a fleet and returns the findings. A fleet with its own flake is only checked.
   private nonisolated(nonsending) func buildNodes(of part: FleetSelection.Part) async throws -> Report {
     let fleet = part.context.fleet
@@ -64,6 +76,8 @@ struct RolloutRunner {
     let secrets = FleetSecrets(fleet, profiles: part.context.profiles.folder)
     var report = secrets.findings(ofAbsent: session.secrets.folder(of: fleet.name.value))
     report.merge(part.context.shipping)
+    let excusedErrors = fleets.selection.report.filter(\.stopsOnlyReleases)
+    report.merge(excusedErrors.settingSeverity(to: .error) { _ in true })
     guard !report.hasErrors else { return report }
     let settings = command.build.makeSettings(in: session, skipsBuildSteps: command.payload == .secrets)
     let outcome = try await FleetBuild(part, registry: fleets.selection.registry, settings: settings).run()
@@ -73,13 +87,17 @@ struct RolloutRunner {
   }
 
   /// Plans the rollout of one fleet, has the plan confirmed, and executes it.
+  ///
+  /// - Parameter isBuildOutdated: Whether the output directory still has an earlier build than that of these profiles.
   private nonisolated(nonsending) func updateNodes(
-    of part: FleetSelection.Part, in fleet: ConnectedFleet
+    of part: FleetSelection.Part, in fleet: ConnectedFleet, isBuildOutdated: Bool
   ) async throws -> Report {
     let hook = RolloutHook(part.context)
     let settings = try command.rollout.resolve(for: part.nodes, in: fleet, jobs: session.jobs) {
       settings in
       try command.configure(&settings, for: fleet)
+      // Without a build, it is not certain which services a secret restarts.
+      if isBuildOutdated { settings.atOnce = .nodes(1) }
     }
     session.note(settings.notes(for: fleet))
     let deployer = Deployer(fleet: fleet)

@@ -5,7 +5,7 @@ internal import YAMLSources
 /// Reports the settings for a service's process where its `existing-unit` is a timer, a socket or another unit without one.
 enum ProcessSettingCheck {
   static let rule: Rule = .init(
-    "PR173", "setting-without-process", since: "0.6.0",
+    "PR173", "setting-without-process", since: "0.6.0", stopsOnlyReleases: true,
     finds:
       "A setting for a process, such as `environment` or `limits`, beside an `existing-unit` that is no service.",
     why: """

@@ -39,7 +39,7 @@ public struct NodeResolution {
     let resolved = ResolvedNode(
       node: node, inputDigest: record.inputDigest(startingWith: digest), source: file.source, doubts: doubts,
       hasOpenDisk: composed.openDisk.hasErrors)
-    return Checked(resolved, record.report)
+    return Checked(resolved, context.profiles.reading.weigh(record.report))
   }
 
   /// Runs the stages once, and a second time if a service refers to the finished node.

@@ -29,9 +29,8 @@ struct NodeServiceResolution {
         node.services.append(resolved.evaluation.service)
         templates.append(template)
       }
-      // A path under a password's name is still the value that the node has.
       let isDoubtful = result.report.diagnostics[earlierCount...].contains {
-        $0.severity == .error && $0.code != IntentRules.pathAsSecret.code
+        $0.severity == .error && !$0.stopsOnlyReleases
       }
       if isDoubtful { result.doubtfulServices.insert(name) }
     }
@@ -47,7 +46,7 @@ struct NodeServiceResolution {
     else { return nil }
     // `FleetResolution` has reported the findings of a template that the node does not change.
     if composed.changes(name) { report.merge(checked.report) }
-    let shapeReport = ServiceShape.report(on: template, of: node)
+    let shapeReport = context.profiles.reading.weigh(ServiceShape.report(on: template, of: node))
     report.merge(shapeReport)
     guard !shapeReport.hasErrors else { return nil }
     report.merge(checkArchitecture(of: template.fixed.programs, against: node.target))

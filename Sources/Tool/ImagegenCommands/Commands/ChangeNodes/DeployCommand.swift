@@ -141,7 +141,7 @@ struct DeployCommand: RolloutCommand {
 
   /// Loads the fleets that the operands name, and throws if the options do not suit them.
   func selectFleets(in session: Session) throws -> FleetSelection {
-    var selection = try nodes.loadFleets(in: session)
+    var selection = try nodes.loadFleets(in: session, reading: payload == .secrets ? .lenient : .strict)
     if payload == .secrets || !rollout.replacedKeys.isEmpty { selection = try selection.having(.secrets) }
     if let variationName {
       guard Session.lab != nil, let variation = Variation(variationName) else {

@@ -62,7 +62,7 @@ struct RestartCommand: RolloutCommand {
   func selectFleets(in session: Session) throws -> FleetSelection {
     let selection: FleetSelection
     do {
-      selection = try nodes.loadFleets(in: session)
+      selection = try nodes.loadFleets(in: session, reading: .lenient)
     } catch {
       guard let corrected = correctedOperands(in: session) else { throw error }
       throw CommandFailure(error).suggestingOrder(corrected, for: .restart)

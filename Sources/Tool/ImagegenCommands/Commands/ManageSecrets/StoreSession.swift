@@ -28,9 +28,10 @@ struct StoreSession {
   init?(_ session: Session, fleet: String?, naming: String, takesNode: Bool = false) throws(CommandFailure) {
     var selection: FleetSelection =
       switch fleet {
-      case let word? where takesNode: try FleetSelection(profiles: session.profiles, fleetOrNode: word)
-      case let word?: try FleetSelection(profiles: session.profiles, fleet: word)
-      case nil: try FleetSelection(profiles: session.profiles, operands: [])
+      case let word? where takesNode:
+        try FleetSelection(profiles: session.profiles, fleetOrNode: word, reading: .lenient)
+      case let word?: try FleetSelection(profiles: session.profiles, fleet: word, reading: .lenient)
+      case nil: try FleetSelection(profiles: session.profiles, operands: [], reading: .lenient)
       }
     selection = try selection.having(.secrets)
     selection.widen()

@@ -33,7 +33,7 @@ struct SecretsAdoptCommand: Command {
   }
 
   nonisolated(nonsending) func run(in session: Session) async throws -> ExitStatus {
-    let selection = try nodes.loadFleets(in: session).having(.secrets)
+    let selection = try nodes.loadFleets(in: session, reading: .lenient).having(.secrets)
     try rollout.validate(for: selection)
     try selection.requireOneFleet(for: "secrets adopt")
     let runner = try FleetRunner(session: session, selection: selection, consent: consent, pins: rollout.pins)

@@ -34,7 +34,7 @@ struct SecretsRecoverCommand: Command {
   }
 
   nonisolated(nonsending) func run(in session: Session) async throws -> ExitStatus {
-    let selection = try secrets.nodes.loadFleets(in: session).having(.secrets)
+    let selection = try secrets.nodes.loadFleets(in: session, reading: .lenient).having(.secrets)
     try rollout.validate(for: selection)
     try selection.requireOneFleet(for: "secrets recover")
     let runner = try FleetRunner(session: session, selection: selection, consent: consent, pins: rollout.pins)

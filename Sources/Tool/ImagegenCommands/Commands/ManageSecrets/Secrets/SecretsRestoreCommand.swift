@@ -40,7 +40,7 @@ struct SecretsRestoreCommand: RolloutCommand {
 
   /// Loads the fleets that the operands name, and throws if the options do not suit them.
   func selectFleets(in session: Session) throws -> FleetSelection {
-    let selection = try secrets.nodes.loadFleets(in: session).having(.secrets)
+    let selection = try secrets.nodes.loadFleets(in: session, reading: .lenient).having(.secrets)
     try rollout.validate(for: selection)
     try selection.requireOneFleet(for: "secrets restore")
     return selection
