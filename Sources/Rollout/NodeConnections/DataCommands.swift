@@ -42,6 +42,16 @@ extension NodeShell {
     return (result.status == 0 && found.count == directories.count ? found : nil, Outcome(result))
   }
 
+  /// Counts the files in each directory that are unchanged copies from /etc/skel. The counts are `nil` after an error.
+  public func countSkeletonFiles(in directories: [String], on host: RemoteHost)
+    async throws(ConnectionFailure)
+    -> (counts: [Int]?, outcome: Outcome)
+  {
+    let result = try await step(Resource.countSkeleton, directories, on: host)
+    let counts = (AnswerLines(result.output).lists["skeleton"] ?? []).compactMap { Int($0) }
+    return (result.status == 0 && counts.count == directories.count ? counts : nil, Outcome(result))
+  }
+
   /// `NodeStatus.directories` of a node whose own installer is too old to tell; `nil` if this one cannot either.
   public func directories(asking installer: [UInt8], on host: RemoteHost) async throws(ConnectionFailure)
     -> [String]?

@@ -42,5 +42,15 @@ public enum DataRules {
     example: "imagegen deploy registry --restore",
     instead: "imagegen deploy node02 node03 --restore --without node01")
 
-  public static let all: [Rule] = [leftBehind, notRestored, lostCluster, restoredVoters]
+  public static let homeLeftBehind: Rule = .init(
+    "RO202", "home-left-behind",
+    finds: "A service whose `HOME` would move away from a directory that has its files.",
+    why: """
+      The service would be ready, and lack its keys, settings or repositories. `HOME` is the first directory of `state`, \
+      unless the profile sets it, so a new `state` or another order moves it.
+      """,
+    example: "state: {cache: {path: notes-cache}, data: 1GiB}  # cache is new",
+    instead: "state: {cache: {path: notes-cache}, data: 1GiB}\nenvironment: {HOME: /var/lib/notes}")
+
+  public static let all: [Rule] = [leftBehind, notRestored, lostCluster, restoredVoters, homeLeftBehind]
 }

@@ -39,6 +39,8 @@ struct DeploymentStep: PlannedChange, Sendable {
   var copiedDataDirectories: [String] = []
   /// What a NixOS node lacks of its data. It is `nil` until the node has been asked.
   var nixosData: NixOSData?
+  /// How the node's units change. It is empty until the node has been asked.
+  @Indirect var unitComparison: UnitComparison = .init()
   private let rebootPolicy: DeploymentOptions.RebootPolicy
 
   /// Creates the step that takes a node to the goal. Returns `nil` if the node needs no change.

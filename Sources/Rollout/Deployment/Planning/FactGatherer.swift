@@ -76,7 +76,7 @@ struct FactGatherer {
     await queryNodesAffectedByMoves()
   }
 
-  /// Runs the last round, which inspects the data directories and collects the warnings of Nix.
+  /// Runs the last round, which inspects the data directories and the units, and collects the warnings of Nix.
   mutating func gatherDataChanges() async {
     if facts.isTrusted, let snapshot = facts.extendedSnapshot {
       let inspector = DataInspector(fleet: fleet, steps: facts.steps)
@@ -91,6 +91,10 @@ struct FactGatherer {
         facts.steps[directory.node]?.copiedDataDirectories.append(directory.path)
       }
       facts.data = changes
+      let unitInspector = UnitInspector(fleet: fleet, steps: facts.steps, inspectsHomes: options.keepsHomes)
+      for (name, comparison) in await unitInspector.compareUnits() {
+        facts.steps[name]?.unitComparison = comparison
+      }
     } else {
       facts.data = DataChanges()
     }

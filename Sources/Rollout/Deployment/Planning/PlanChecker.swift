@@ -54,6 +54,7 @@ struct PlanChecker {
       DistributionCheck(plan: plan, isInLab: facts.fleet.secrets.isOfLab, suggestions: suggestions).report,
       OneWayTaskCheck(plan: plan, fleetNodes: facts.fleet.nodes).report,
       checkData(),
+      HomeCheck(plan: plan, suggestions: suggestions).report,
     ]
   }
 
