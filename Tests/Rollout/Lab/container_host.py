@@ -1,5 +1,7 @@
 """The preset `container-host` with Debian's containerd."""
 
+import re
+
 from backups import BackupCase
 from database_backups import FLEET
 from hosts import retarget
@@ -36,7 +38,12 @@ class Containerd(BackupCase):
                     "nodes/web1.yaml": FLEET["nodes/web1.yaml"].replace("db, shop", "runtime")})
         retarget(self.profiles)
         self.type(f"{COMMIT}; imagegen init --backup; imagegen lab up")
-        self.deploy("sed -i 's/runtime]/runtime, backup]/; s/# STOP: .*/STOP: runtime/' nodes/* services/*")
+        refusal = self.type("""cd profiles/shop; sed -i 's/runtime]/runtime, backup]/; s/# STOP: .*/STOP: runtime/' nodes/* services/*
+            cd ../..; ! imagegen check""")
+        # The line is untrue of the database below, so that the test can see what the backup does about that.
+        line = re.search(r"(?s)error\[PR153\].*?set `([^`]*)`", refusal)[1]
+        said = self.deploy(f"sed -i 's/STOP: runtime/&\\n  {line}/' services/backup.yaml")
+        self.assertIn("the containers of runtime.service keep running", said)
         self.on(f"""install -D /bin/busybox /srv/root/bin/busybox; cat >/srv/root/database <<'END'\n{DATABASE}\nEND
             {RUN} -d /srv/root deaf /bin/busybox sleep 9999; {RUN} -d /srv/root database /bin/busybox sh /database""")
         containers = [line.split()[:2] for line in self.containers()]
@@ -48,6 +55,10 @@ class Containerd(BackupCase):
         self.assertIn("the containers of runtime.service keep running", said)
         self.assertIn("leaves the containers of runtime.service running", self.type("imagegen lab remove web1 --dry-run"))
         self.on(f"{RUN} --rm --cap-add CAP_SYS_MODULE /srv/root privileged /bin/busybox true")
+
+        self.type("echo 'unit: {Service: {KillMode: mixed}}' >>profiles/shop/services/runtime.yaml")
+        self.assertIn("the containers of runtime.service end", self.type("imagegen lab deploy shop --dry-run"))
+        self.type("git checkout profiles")
 
         said = self.type("imagegen lab run web1 restic -- init; ! imagegen lab run web1 save")
         self.assertRegex(said, "(?s)has written to /srv/root/data/table.*STOP does not end it.*only partial")

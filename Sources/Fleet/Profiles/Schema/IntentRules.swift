@@ -6,7 +6,8 @@ enum IntentRules {
   static let all: [Rule] = [
     idleKey, deferredKey, pathAsSecret, referenceInText, listOnOneLine, changedMeaning, taskAsRoot,
     stateOfInstances, unkeptDatabase, lenientProbe, DroppedItemCheck.rule, unfollowedRedirect,
-    copiedBackupScript, runningDatabase, backupAgainstMajority, ReloadCheck.rule, ProcessSettingCheck.rule,
+    copiedBackupScript, runningDatabase, backupAgainstMajority, backupBesideContainers, ReloadCheck.rule,
+    ProcessSettingCheck.rule,
   ]
 
   static let idleKey = Rule(
@@ -144,6 +145,15 @@ enum IntentRules {
     example: "environment: {STOP: kv.service}  # kv has only a UDP port",
     instead: "environment: {STOP: kv.service, INTERRUPT: kv}",
     ignoreWhen: "You accept an outage during the backup. Name the group in `INTERRUPT` to say so.")
+  static let backupBesideContainers: Rule = .init(
+    "PR153", "backup-beside-containers", stopsOnlyReleases: true,
+    finds: "A service with the preset `container-host` that the backup stops.",
+    why: """
+      Its containers keep running while it is stopped. If they write to a saved directory, the snapshot has files from \
+      different moments.
+      """,
+    example: "environment: {STOP: k3s.service}",
+    instead: "environment: {STOP: k3s.service, CONTAINERS_WITHOUT_DATA: k3s.service}")
 }
 
 extension Diagnostic {

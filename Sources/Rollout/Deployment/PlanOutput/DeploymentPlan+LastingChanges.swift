@@ -42,9 +42,7 @@ extension DeploymentPlan {
 
   /// The lines about containers, system settings, logins, and the lines that `keep` holds back.
   private var hostNotes: [String] {
-    var lines = mergedEffectNotes { effect in
-      effect.containerHosts.map { "the containers of \($0) keep running when it is stopped or removed" }
-    }
+    var lines = mergedStepNotes(\.containerNotes)
     lines += mergedEffectNotes { effect in
       effect.stayingSettings.map { "\($0) keeps its value until the next boot" }
     }

@@ -17,7 +17,8 @@ struct BackupCheck {
     let fleetBackup = context.backupService
     let scopes = node.dataScopes { _ in true }
     guard fleetBackup != nil || !scopes.isEmpty else { return }
-    checkStoppedUnitsExist(among: Array(context.unitNames.values) + node.services.map(\.unit))
+    checkNamedUnitsExist(among: Array(context.unitNames.values) + node.services.map(\.unit))
+    checkStoppedContainerHosts()
     // A service with a restore task looks after its own data.
     for service in node.services where service.hasData && service.restoreTask == nil {
       if scopes.isEmpty, let fleetBackup {
@@ -109,17 +110,40 @@ struct BackupCheck {
         at: service.existingUnit?.span ?? service.name.span, help: job.stopAdvice(for: service)))
   }
 
-  /// The script skips a unit that its node lacks, because several nodes share `STOP`.
-  private mutating func checkStoppedUnitsExist(among units: [String]) {
-    guard let job else { return }
-    let stem = { (unit: String) in unit.prefix { $0 != "@" && $0 != "." } }
-    for word in job.stoppedUnits where !units.map(stem).contains(stem(word)) {
-      guard ExistingUnit.name(word)?.hasSuffix(".service") != false else { continue }
+  /// Reports each stopped service whose containers keep running, and so may write while the backup reads.
+  private mutating func checkStoppedContainerHosts() {
+    guard let job, !job.savedDirectories.isEmpty else { return }
+    let harmlessUnits = job.harmlessContainerHosts.compactMap(ExistingUnit.name)
+    for service in node.services where service.sandbox.runsContainers && job.stops(service) {
+      let units = service.startedUnits.filter { !harmlessUnits.contains($0) }
+      guard !units.isEmpty else { continue }
+      let line = "CONTAINERS_WITHOUT_DATA: " + (job.harmlessContainerHosts + units).joined(separator: " ")
       report.add(
         Diagnostic(
-          IntentRules.runningDatabase, "STOP names \(word), which is not the unit of any service",
+          IntentRules.backupBesideContainers,
+          "the backup stops \(service.name.value), but its containers keep running",
           at: job.span(ofVariable: "STOP"),
-          help: "correct or remove it; units are separated by spaces"))
+          help:
+            "if they write to no saved directory, set `\(line)` in the `environment` of \(job.service.name.value); "
+            + "otherwise name their directories in `SKIP` as well, and save a dump of their data"))
+    }
+  }
+
+  /// The script skips a unit that its node lacks, because several nodes share these variables.
+  private mutating func checkNamedUnitsExist(among units: [String]) {
+    guard let job else { return }
+    let stem = { (unit: String) in unit.prefix { $0 != "@" && $0 != "." } }
+    for (variable, words) in [
+      ("STOP", job.stoppedUnits), ("CONTAINERS_WITHOUT_DATA", job.harmlessContainerHosts),
+    ] {
+      for word in words where !units.map(stem).contains(stem(word)) {
+        guard ExistingUnit.name(word)?.hasSuffix(".service") != false else { continue }
+        report.add(
+          Diagnostic(
+            IntentRules.runningDatabase, "\(variable) names \(word), which is not the unit of any service",
+            at: job.span(ofVariable: variable),
+            help: "correct or remove it; units are separated by spaces"))
+      }
     }
   }
 }

@@ -28,6 +28,8 @@ struct BackupJob {
   var skipped: [String] { words(ofVariable: "SKIP") }
   /// The groups for which `INTERRUPT` accepts an outage.
   var interruptedGroups: [String] { words(ofVariable: "INTERRUPT") }
+  /// The units whose containers write to none of the saved directories, according to `CONTAINERS_WITHOUT_DATA`.
+  var harmlessContainerHosts: [String] { words(ofVariable: "CONTAINERS_WITHOUT_DATA") }
 
   /// The directories that the job is responsible for and does not skip.
   var savedDirectories: Set<String> {

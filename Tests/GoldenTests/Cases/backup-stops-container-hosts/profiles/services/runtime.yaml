@@ -1,0 +1,6 @@
+service: runtime
+program: {daemon: {path: /usr/bin/runtime}}
+command: [{program: daemon}]
+user: root
+state: {data: 1GiB}
+sandbox: {preset: container-host}
