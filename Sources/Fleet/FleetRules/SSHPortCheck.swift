@@ -6,7 +6,7 @@ enum SSHPortCheck {
   static let lockoutRule: Rule = .init(
     "FL134", "ssh-closed-to-deploy", .warning,
     finds: "A port of sshd that the firewall closes at the address to which imagegen connects.",
-    why: "A rollout loses its connection and rolls back, and a newly installed node cannot be reached.",
+    why: "A rollout over that connection is refused, and a newly installed node cannot be reached.",
     example:
       "ports: {ssh: {tcp: 22, network: mesh, from: [peers]}}  # while ssh connects to the address in lan",
     instead: "access: {ssh: 10.21.0.1}  # the node's address in mesh",

@@ -87,9 +87,17 @@ public enum HostRules {
     example: "target: {distribution: debian, version: \"12\"}  # after an upgrade to Debian 13",
     instead: "target: {distribution: debian, version: \"13\"}")
 
+  public static let lockout: Rule = .init(
+    "RO203", "ssh-closed-to-rollout",
+    finds: "A release whose firewall would close ssh to the connection that delivers it.",
+    why:
+      "The rollout could not confirm the release, and the node would be out of reach until it has rolled back.",
+    example: "ports: {ssh: {tcp: 22, from: [peers]}}  # while you connect from 198.51.100.7",
+    instead: "ports: {ssh: {tcp: 22, from: [peers, 198.51.100.7]}}")
+
   /// All of them, in order of code.
   public static let all: [Rule] = [
     unreadable, leaders, keptBack, lostSetting, otherNetworkTool, closedByUfw, noRoom, noRelease,
-    otherDistribution,
+    otherDistribution, lockout,
   ]
 }

@@ -64,6 +64,7 @@ struct FactGatherer {
     guard facts.snapshot != nil else { return }
     let previews = await inspector.previewBundles(for: facts.steps)
     for (name, preview) in previews { facts.steps[name]?.bundlePreview = preview }
+    facts.lockoutFindings = await inspector.findLockouts(in: facts.steps)
     await queryNodesAffectedByMoves()
   }
 

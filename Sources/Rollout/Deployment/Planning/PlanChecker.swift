@@ -33,6 +33,7 @@ struct PlanChecker {
     return [
       checkReplacedAuthorities(),
       facts.releaseFindings,
+      facts.lockoutFindings,
       OwnFlakeCheck(skippedRules: plan.options.skippedRules, suggestions: suggestions).report(
         on: plan.steps.values),
       checkDependencyCycle(),

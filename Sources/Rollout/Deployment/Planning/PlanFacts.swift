@@ -31,6 +31,8 @@ struct PlanFacts: Sendable {
   var trustFindings: Report = .init()
   /// The findings from evaluating NixOS systems, or from resolving rollback targets.
   var releaseFindings: Report = .init()
+  /// The findings from comparing the next firewalls with the connections to the nodes.
+  var lockoutFindings: Report = .init()
   /// The findings from building and copying NixOS systems.
   var systemBuildFindings: Report = .init()
   var nixWarnings: Report = .init()

@@ -64,6 +64,20 @@ struct ReleaseInspector: Sendable {
     }.compactMapValues(\.self)
   }
 
+  /// Reports the nodes whose next firewall would close ssh to the connection of this rollout.
+  func findLockouts(in steps: [Name: DeploymentStep]) async -> Report {
+    let nodes = steps.values.filter { $0.action == .install && $0.answer != nil }.map(\.node)
+    let findings = await nodes.filter { LockoutCheck(node: $0).isNeeded }.mapConcurrently { node -> Report in
+      do throws(ConnectionFailure) {
+        return LockoutCheck(node: node).report(
+          onLoginFrom: try await fleet.shell.fetchLoginAddresses(on: node.host))
+      } catch {
+        return node.finding(for: error, suggestions: fleet.suggestions)
+      }
+    }
+    return Report(findings)
+  }
+
   /// Dry-runs the activation of each new NixOS system on its node.
   func previewSystems(for steps: [Name: DeploymentStep]) async -> (
     previews: [Name: SystemPreview], findings: Report
