@@ -22,7 +22,7 @@ public enum DiskGuard {
       "disk \($0.name.value) \($0.device.value) \($0.expectedSerial ?? "-") \($0.size.value.bytes)"
     }
     if let disk = node.systemDisk { lines.append("system \(disk.name.value)") }
-    if refusesUnrecognisedDisks(of: node) { lines.append("unrecognised refuse") }
+    if refusesUnrecognisedDisks(of: node) { lines.append(refusalOfUnrecognisedDisks) }
     guard let request = node.disk, let plan = DiskPlanner.plan(request).value else { return lines }
     for disk in plan.disks {
       lines += disk.keptContents.map { "keep \(disk.name.value) \($0)" }
@@ -40,7 +40,10 @@ public enum DiskGuard {
     return lines
   }
 
-  /// Whether data without any signature saves a further disk that has no `keep`. Earlier versions called that blank.
+  /// The fact that makes a boot image refuse an additional disk with data that has no signature.
+  public static let refusalOfUnrecognisedDisks: String = "unrecognised refuse"
+
+  /// Whether data without any signature saves a further disk that has no `keep`.
   public static func refusesUnrecognisedDisks(of node: Node) -> Bool {
     (node.ownDisks != nil || node.machineDisks.count > 1)
       && node.compatibility.includes(.unrecognisedDiskProtection)

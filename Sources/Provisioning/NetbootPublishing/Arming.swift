@@ -66,7 +66,7 @@ struct Arming {
   func orders(at now: Int, installing systems: [String: [StoredFile]]) -> [String: Edition.Arming] {
     choices.reduce(into: [:]) { orders, choice in
       var order: BootOrder = choice.machine.nextOrder(nonce: choice.ticket.nonce, at: now)
-      (order.terms, order.lapses) = (terms(of: choice, at: now), choice.isStrict)
+      (order.terms, order.hasChosenLifetime) = (terms(of: choice, at: now), choice.isStrict)
       order.system = systems[choice.node.identity] ?? []
       orders[choice.node.identity] = Edition.Arming(order: order, shown: choice.ticket.standing)
     }

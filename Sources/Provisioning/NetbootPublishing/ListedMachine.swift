@@ -84,6 +84,10 @@ public struct ListedMachine: Sendable {
         "\(name): its pending installation "
           + (expiry < now
             ? "expired at \(time); arm it again with --expires, or disarm it" : "expires at \(time)"))
+    } else if machine?.order?.lacksExpiry == true {
+      lines.append(
+        "\(name): its pending installation has no expiry; it gets one day when imagegen 0.7.0 or later next changes this PXE directory"
+      )
     }
     if let leftAt {
       lines.append(

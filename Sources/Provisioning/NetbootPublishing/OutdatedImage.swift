@@ -67,17 +67,8 @@ struct OutdatedImage {
     }
   }
 
-  /// Returns the lines of all files in a compressed cpio archive, which separates them with NUL bytes.
   private static func lines(ofArchive bytes: [UInt8]) throws(CommandFailure) -> [String] {
-    do throws(HostError) {
-      let result = try HostProgram.run(["gzip", "-d", "-c"], input: bytes, limit: 16 << 20)
-      guard result.status == 0 else { throw HostError(operation: "unpack", path: "its archive", errno: 5) }
-      return result.output.split { $0 == 0 || $0 == UInt8(ascii: "\n") }.map {
-        String(decoding: $0, as: UTF8.self)
-      }
-    } catch {
-      throw .environment(error)
-    }
+    do throws(HostError) { return try OverlayArchive.lines(in: bytes) } catch { throw .environment(error) }
   }
 
   /// Returns the key itself from a line of authorized_keys, whose options and comment may differ.

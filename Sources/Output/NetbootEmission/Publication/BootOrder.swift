@@ -4,6 +4,9 @@ internal import FleetModel
 
 /// The permission to wipe a machine once.
 public struct BootOrder: Hashable, Sendable {
+  /// The seconds for which an order waits, unless `--expires` says otherwise.
+  public static let defaultLifetime: Int = 86400
+
   /// 32 hexadecimal digits.
   public let nonce: String
   /// When it was given, in seconds since 1970; `nil` in the earliest roots.
@@ -12,8 +15,8 @@ public struct BootOrder: Hashable, Sendable {
   /// state of this root.
   let known: [String]
   public var terms: WipeTerms = WipeTerms()
-  /// Whether the server ends it when it expires. Otherwise the machine asks at its console.
-  public var lapses: Bool = false
+  /// Whether its lifetime was chosen, if only as `--expires never`. Stored orders may lack one that nobody has chosen.
+  public var hasChosenLifetime: Bool = true
   /// Whether the machine has begun to obey it. It may then always begin again.
   public internal(set) var isClaimed: Bool = false
   /// What the machine installs by itself: `install.cpio`, then the files that this names by digest.
@@ -25,8 +28,11 @@ public struct BootOrder: Hashable, Sendable {
       + terms.words + system.prefix(1).map { "imagegen.install=\($0.digest)" }
   }
 
+  /// Whether it would wait for ever, although nobody has asked for that.
+  public var lacksExpiry: Bool { !hasChosenLifetime && !isClaimed && terms.validity == nil }
+
   public func hasLapsed(at now: Int) -> Bool {
-    lapses && !isClaimed && terms.validity.map { $0.upperBound < now } == true
+    !isClaimed && terms.validity.map { $0.upperBound < now } == true
   }
 
   fileprivate func knows(_ mark: DiskMark) -> Bool {
@@ -36,6 +42,18 @@ public struct BootOrder: Hashable, Sendable {
   /// Whether a text is a nonce: 32 hexadecimal digits, lower case.
   static func isNonce(_ text: String) -> Bool {
     text.utf8.count == 32 && text.utf8.allSatisfy { (48...57).contains($0) || (97...102).contains($0) }
+  }
+}
+
+extension BootPlan {
+  /// Gives the default lifetime to each order that lacks an expiry, and returns the machines of those orders.
+  public mutating func addMissingExpiries(at now: Int) -> [BootMachine] {
+    let indices = machines.indices.filter { machines[$0].order?.lacksExpiry == true }
+    for index in indices {
+      machines[index].order?.terms.validity = now...now + BootOrder.defaultLifetime
+      machines[index].order?.hasChosenLifetime = true
+    }
+    return indices.map { machines[$0] }
   }
 }
 

@@ -42,7 +42,7 @@ extension BootOrder {
       "nonce": .string(nonce), "armedAt": time.map(JSONValue.integer), "former": .strings(ifAny: known),
       "wipe": .strings(ifAny: terms.named.map(\.description)),
       "valid": terms.validity.map { .array([.integer($0.lowerBound), .integer($0.upperBound)]) },
-      "lapses": .flag(lapses), "claimed": .flag(isClaimed),
+      "lapses": .flag(hasChosenLifetime), "claimed": .flag(isClaimed),
       "system": system.isEmpty ? nil : .array(system.map(\.json)),
     ])
   }
@@ -59,7 +59,8 @@ extension BootOrder {
     self.init(
       nonce: nonce, time: json["armedAt"]?.number, known: known.filter { !$0.hasPrefix(nonce.prefix(16)) },
       terms: WipeTerms(named: named, validity: ends.isEmpty ? nil : ends[0]...ends[1]),
-      lapses: json["lapses"] == .bool(true), isClaimed: json["claimed"] == .bool(true), system: system)
+      hasChosenLifetime: json["lapses"] == .bool(true), isClaimed: json["claimed"] == .bool(true),
+      system: system)
   }
 }
 

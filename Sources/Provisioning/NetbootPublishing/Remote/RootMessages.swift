@@ -46,6 +46,7 @@ extension RootView {
       "fleet": rights.fleet.map { .string("\($0)") }, "now": .integer(now),
       "unsigned": .strings(unsignedMachines.sorted()), "keepsLoaders": .bool(keepsLoaders),
       "supportsSites": .bool(supportsSites), "cards": serverCards.map { .array($0.map(\.json)) },
+      "uncheckedDisks": .strings(ifAny: uncheckedDisks),
       "sightings": .array(sightings.values.map(\.json)),
       "generations": .array(
         generations.map {
@@ -62,14 +63,16 @@ extension RootView {
       (0..<1 << 36).contains(now),
       let sightings = json.list("sightings", Sighting.init(json:)),
       let generations = json.list("generations", Self.generation),
-      let unsigned = json.list("unsigned", \.text)
+      let unsigned = json.list("unsigned", \.text),
+      let uncheckedDisks = json.list("uncheckedDisks", \.printable)
     else { return nil }
     self.init(
       plan: plan, exists: json["exists"] == .bool(true),
       rights: RootRights(
         onlyPublishes: json["onlyPublishes"] == .bool(true), fleet: json["fleet"]?.text.flatMap(Name.init)),
       now: now, sightings: Dictionary(sightings.map { ($0.mac, $0) }) { $1 }, generations: generations,
-      unsignedMachines: Set(unsigned), keepsLoaders: json["keepsLoaders"] == .bool(true),
+      uncheckedDisks: uncheckedDisks, unsignedMachines: Set(unsigned),
+      keepsLoaders: json["keepsLoaders"] == .bool(true),
       supportsSites: json["supportsSites"] == .bool(true),
       serverCards: json["cards"] == nil ? nil : json.list("cards", ServerCard.init(json:)))
   }

@@ -42,9 +42,10 @@ extension LocalRoot {
           + "`\(imagegen: .bootRollback, "GENERATION", "--to", name)`")
     }
     if let warning = warningAboutRevokedLoaders(of: plan, in: root) { outcome.warnings.append(warning) }
-    let published = try await root.publish(plan, over: served, why: Self.rollbackReason + "\(number)")
-    outcome.record(published, over: served)
-    outcome.summary = "published generation \(published): same content as \(number), current install states"
+    outcome.warnings += findUncheckedDisks(in: plan)
+    outcome.summary =
+      "published generation \(try root.next()): same content as \(number), current install states"
+    try await write(plan, over: served, why: Self.rollbackReason + "\(number)", in: root, outcome: &outcome)
     describeSiteChanges(from: served, to: plan, in: &outcome)
     if plan.unitSettings != served.plan.unitSettings {
       outcome.enabling = try writeUnits(for: plan, in: root)

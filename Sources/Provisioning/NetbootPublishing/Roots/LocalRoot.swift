@@ -70,6 +70,7 @@ public struct LocalRoot: RootAccess {
       let others: Set<MACAddress> = Set(
         served.plan.machines.filter { !rights.covers($0.fleet) }.flatMap(\.cards).map(\.mac))
       view.sightings = root.root.sightings.filter { !others.contains($0.key) }
+      if scope == .list { view.uncheckedDisks = findUncheckedDisks(in: served.plan) }
       var previous: BootPlan?
       for number in try root.root.numbers() where scope == .list {
         let plan = try root.plan(of: number)
@@ -164,7 +165,8 @@ public struct LocalRoot: RootAccess {
     } catch {
       throw .refused(error)
     }
-    let plan = try former.recoveringInstallationNonces(of: revised.plan, in: path)
+    var plan = try former.recoveringInstallationNonces(of: revised.plan, in: path)
+    let expiryNotes = addMissingExpiries(to: &plan)
     let published = revised.published
     try requireProofs(of: edition, in: plan)
     let tree: BootFiles = BootTree.files(
@@ -174,7 +176,8 @@ public struct LocalRoot: RootAccess {
     outcome.report = await ChainLint.report(on: read, jobs: jobs).errors
     guard !outcome.report.hasErrors else { return (plan, tree, outcome) }
     outcome.summary = published.count == 1 ? published[0].identity : "\(published.count) nodes"
-    outcome.notes = revised.notes
+    outcome.notes = revised.notes + (edition.isTrial ? [] : expiryNotes)
+    outcome.warnings += findUncheckedDisks(in: plan, ignoring: edition.files.subtracting(former.plan.files))
     describeSiteChanges(from: former, to: plan, isTrial: edition.isTrial, in: &outcome)
     outcome.waiting = published.compactMap { plan.machine($0.node, in: $0.fleet) }
       .filter { !$0.history.isInstalled && $0.order == nil && !rights.onlyPublishes }.prefix(6).map(

@@ -54,6 +54,8 @@ public struct RootView: Sendable {
   package internal(set) var now: Int
   package internal(set) var sightings: [MACAddress: Sighting] = [:]
   public internal(set) var generations: [Generation] = []
+  /// A warning for each armed machine whose image lacks the check of additional disks. Only a listing has them.
+  public internal(set) var uncheckedDisks: [String] = []
   /// The machines whose unified images have no signature, by `FLEET/NODE`.
   var unsignedMachines: Set<String> = []
   /// Whether the server lets machines keep their boot loaders by itself, which that of 0.4.0 does not.

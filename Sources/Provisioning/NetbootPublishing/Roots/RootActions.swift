@@ -39,7 +39,7 @@ extension LocalRoot {
         outcome.summary = "disarmed \(Self.counted(count, "node")); \(done)"
       }
       describeSiteChanges(from: served, to: plan, in: &outcome)
-      outcome.record(try await root.publish(plan, over: served, why: action.rawValue), over: served)
+      try await write(plan, over: served, why: action.rawValue, in: root, outcome: &outcome)
       return outcome
     }
   }
@@ -54,7 +54,8 @@ extension LocalRoot {
         plan.machines[index].endOrder()
       }
       if plan.machines != served.plan.machines {
-        _ = try await root.publish(plan, over: served, why: "withdraw")
+        var outcome = RootOutcome()
+        try await write(plan, over: served, why: "withdraw", in: root, outcome: &outcome)
       }
     }
   }

@@ -61,12 +61,12 @@ extension LocalRoot {
         (plan.endLapsedOrders(at: now), "its pending installation has expired unused"),
       ]
       guard (plan.machines, plan.departed) != (served.plan.machines, served.plan.departed) else { return nil }
-      let number: Int = try await root.publish(plan, over: served, why: "reports")
       let said: [String] = changes.filter { !$0.nodes.isEmpty }.map {
         "\($0.nodes.joined(separator: ", ")): \($0.what); "
       }
-      var outcome: RootOutcome = RootOutcome(summary: said.joined() + "published generation \(number)")
-      outcome.record(number, over: served)
+      var outcome: RootOutcome = RootOutcome(
+        summary: said.joined() + "published generation \(try root.next())")
+      try await write(plan, over: served, why: "reports", in: root, outcome: &outcome)
       return outcome
     }
   }

@@ -39,6 +39,7 @@ struct BootListCommand: Command {
         members: [
           .init("machines", .array(machines.map(\.json))), .init("generations", .array(generations)),
           .init("remembered", .strings(view.remembered)),
+          .init("uncheckedDisks", .strings(view.uncheckedDisks)),
         ])
     }
     if HostTerminal.isTerminal(.standardOutput) {
@@ -51,7 +52,7 @@ struct BootListCommand: Command {
     }
     text += "\n" + TextTable.text([ListedMachine.columns] + machines.map(\.row))
     let remarks: [String] =
-      machines.flatMap(\.remarks)
+      machines.flatMap(\.remarks) + view.uncheckedDisks
       + view.remembered.map { "\($0): is not published, and boots from its disk; `boot retire` forgets it" }
     if !remarks.isEmpty { text += "\n" + remarks.joined(separator: "\n") + "\n" }
     try Console.print(text)
