@@ -5,7 +5,7 @@ import pathlib
 import sys
 
 from booting import ARMED, DISK, IMAGE
-from office import REPOSITORY, SERVER, Fleet, Office, OfficeCase, contents, mac
+from office import DAY, REPOSITORY, SERVER, Fleet, Office, OfficeCase, contents, mac
 from root_game import Game
 from root_model import KEEPS_DISK, NO_TRACE, Broken
 from sshd import ServerCase
@@ -65,6 +65,15 @@ class Upgrade(OfficeCase):
             self.assertIn("n2", output.readline())
         self.assert_boots(DISK, DISK, IMAGE)
 
+    def test_its_pending_installation_without_an_expiry_gets_one_day_at_the_next_write(self):
+        self.office.run(self.earlier("boot arm n3 --yes"))
+        self.office.now += 2 * DAY
+        self.imagegen("publish --all")
+        for seconds, kind in (DAY - 1, ARMED), (2, IMAGE):
+            self.office.now += seconds
+            self.imagegen("boot reports access.log")
+            self.assertEqual(self.served()[mac(3)].kind, kind)
+
     def test_a_machine_that_it_installed_and_armed_again_returns_to_its_disk(self):
         self.office.report("n2", "installed", nonce=self.served()[mac(2)].nonce)
         for words in "boot reports access.log", "boot arm n2 n3 --yes":
@@ -83,20 +92,19 @@ class FifthVersion(ServerCase):
         for words in f"publish --all --server {SERVER}", "boot installed n1", "boot arm n2 --yes":
             self.assertEqual(self.earlier(words)[0], 0)
 
-    def test_it_reads_a_root_until_that_has_a_setting_that_it_would_lose(self):
-        self.assertNotIn("warning", self.imagegen("publish --all"))
-        self.assertEqual(self.earlier("publish --all")[0], 0)
-        self.assertRegex(self.imagegen("publish --all --http-port 8080"), "0.5.0 and earlier cannot read\n.*restart")
+    def test_its_root_is_taken_over_and_it_leaves_the_new_format_whole(self):
+        self.imagegen("publish --all --http-port 8080")
         self.assert_boots(DISK, ARMED)
         self.assertIn("listen 80;", (self.office.root / "current/dhcp/nginx.conf").read_text())
         before = contents(self.office.root)
         self.assertIn("not a manifest that this version supports", self.earlier("publish --all")[1])
         self.assertEqual(contents(self.office.root), before)
 
-    def test_its_server_takes_a_publication_and_is_named_as_too_old_for_new_options(self):
+    def test_its_server_must_be_upgraded_for_a_publication_but_still_lists_and_disarms(self):
         self.office.script("server/bin/imagegen", f'exec {FIFTH_VERSION} "$@"')
-        self.office.check_out(Fleet.of(3, version="0.5.0"))
-        self.imagegen("publish --all", to=self.operator)
-        self.assert_boots(DISK, ARMED, IMAGE)
-        for options in f"--dhcp external --server {SERVER}", "--http-port 8080", "--interface 10.8.0.1":
-            self.assertIn("install imagegen 0.6.0", self.refused(f"publish --all {options}", to=self.operator))
+        self.office.check_out(Fleet.of(3))
+        self.assertRegex(self.refused("publish --all", to=self.operator), "(?i)upgrade")
+        self.assert_boots(DISK, ARMED)
+        self.assertIn("rack/n2", self.imagegen("boot list", to=self.operator))
+        self.imagegen("boot disarm n2", to=self.operator)
+        self.assert_boots(DISK, IMAGE)

@@ -43,7 +43,6 @@ class EarlierProgram(test_loaders.PackagesCase):
         self.earlier("publish rack")
         self.run_job()
         self.assertEqual(re.findall(r"regexp (\w+) ", self.script()), [nonce[:16]])
-        self.earlier("boot list")
 
     def test_a_machine_whose_generations_are_deleted_still_boots_its_disk(self):
         nonce = self.install_machine(1)
@@ -65,10 +64,9 @@ class EarlierProgram(test_loaders.PackagesCase):
         self.assert_serves_the_packages()
         self.imagegen("publish n1 --require-proof")
 
-    def test_as_a_server_it_gets_no_mok_manager(self):
+    def test_as_a_server_it_must_be_upgraded(self):
         self.office.script("server/bin/imagegen", f'exec {EARLIER} "$@"')
-        self.assertNotIn("NB07", self.imagegen("publish rack", to=self.operator))
-        self.assertRegex(self.imagegen("publish rack --grub", to=self.operator), "NB075.*mmx64.efi.*too old")
+        self.assertRegex(self.refused("publish rack --grub", to=self.operator), "(?i)upgrade")
 
 
 class EarlierPackages(test_loaders.PackagesCase):

@@ -57,9 +57,8 @@ class Ports(SiteCase):
         self.imagegen(f"publish --all --server {SERVER}")
         self.imagegen("boot arm n1 --yes")
         nonce = self.served()[mac(1)].nonce
-        self.assertEqual(self.manifest_version(), 2)
-        self.assertIn("also listens on port 80 for rack/n1", self.imagegen("publish --all --http-port 8080"))
         self.assertEqual(self.manifest_version(), 3)
+        self.assertIn("also listens on port 80 for rack/n1", self.imagegen("publish --all --http-port 8080"))
         self.imagegen("publish --all")
         with self.nginx():
             self.get(f"http://{SERVER}/report/n1/installed?nonce={nonce}")

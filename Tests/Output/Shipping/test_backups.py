@@ -83,12 +83,12 @@ class Backups(ShopCase):
         self.user.edit("shop]", "shop, db]", "nodes/web1.yaml")
         self.assertRegex(self.content("etc/systemd/system/backup-save.service"), "After=.*postgresql@15-main.service")
 
-    def test_a_copy_of_the_script_gets_a_warning(self):
+    def test_a_copy_of_the_script_is_refused(self):
         self.add_backup()
         script = self.content("etc/restic-backup/backup.sh")
         self.assertNotIn("PR150", self.said)
         self.user.edit("builtin: backup", "text: |\n" + textwrap.indent(script, " " * 6), "services/backup.yaml")
-        self.assertRegex(self.user.run("imagegen check"), "(?s)PR150.*`builtin: backup`")
+        self.assertRegex(self.user.run("imagegen check", 1), r"(?s)error\[PR150.*`builtin: backup`")
 
     def test_diff_and_review_name_the_data_of_a_deleted_node(self):
         self.add("services/shop.yaml", "state: {data: 1GiB}")

@@ -33,8 +33,8 @@ class EarlierShop(BackupCase):
         self.type("imagegen lab run web1 save")
 
     def follow_upgrade_steps(self):
-        """Makes the edits that docs/operating/upgrading.md asks for."""
-        self.assertLessEqual({"PR147", "PR150"}, set(re.findall(r"warning\[(\w+)", self.type("imagegen check"))))
+        """Makes the edits that CHANGELOG.md asks for."""
+        self.assertLessEqual({"PR147", "PR150"}, set(re.findall(r"error\[(\w+)", self.type("! imagegen check"))))
         self.write(FAR)
         backup = self.profiles / "services/backup.yaml"
         backup.write_text(re.sub(r"(?m)^( +)text: \|\n(?:(?:\1 .*)?\n)+", r"\1builtin: backup\n", backup.read_text()))

@@ -247,7 +247,7 @@ class PostgreSQL(BackupCase):
 class RecordedBackup(BackupCase):
     """The profiles and the repository that ba596261 has written. Tests/Compatibility/make-backups made them."""
 
-    def test_the_current_script_restores_an_old_snapshot_and_the_old_script_continues(self):
+    def test_the_current_script_restores_an_old_snapshot_and_the_old_script_is_refused(self):
         self.make({".gitignore": ""})
         self.type(f"""tar -xf '{ROOT}/Tests/Compatibility/recorded/ba596261/stored.tar.xz' -C .. ./backups
             cp -a ../backups/project/. .; mv profiles/shop/services/backup.yaml ..
@@ -261,8 +261,9 @@ class RecordedBackup(BackupCase):
             runuser -u postgres -- psql -Atc 'select * from orders'""")
         self.assertEqual(restored.split(), ["first", "1", "2"])
 
-        self.type(f"mv ../backup.yaml profiles/shop/services; {COMMIT} --allow-empty; imagegen lab deploy shop --yes")
         self.assertIn("saved snapshot", self.type("imagegen lab run web1 save"))
+        self.type(f"mv ../backup.yaml profiles/shop/services; {COMMIT} --allow-empty")
+        self.assertIn("error[PR150]", self.type("! imagegen lab deploy shop --yes"))
 
 
 class RecordedPartialBackup(BackupCase):

@@ -28,8 +28,7 @@ import Testing
       and its correction. [Lint rules](lint-rules.md) has the rules for systemd units, and [node rules](node-rules.md) has
       those that a node checks before it installs a release.
 
-      An error stops the command, a warning names something that is probably wrong, and a note is advice. A rule that is marked
-      with a version is only a warning until the fleet's `imagegen` key names that version or a later one.
+      An error stops the command, a warning names something that is probably wrong, and a note is advice.
 
       <!-- Generated from the rules by RulePageTests. -->
 
@@ -39,12 +38,11 @@ import Testing
       let rows = RuleCatalogue.all.filter {
         $0.code.family == family.0 && !units.contains("\n| \($0.code) |")
       }.map { rule in
-        let severity = rule.severity.rawValue + (rule.since.map { " since \($0)" } ?? "")
         let finds = rule.finds.split(separator: "`", omittingEmptySubsequences: false).enumerated().map {
           index, part in
           index.isMultiple(of: 2) ? part.replacing("<", with: "&lt;") : part
         }.joined(separator: "`").replacing("|", with: "\\|").replacing("\n", with: " ")
-        return "| \(rule.code) | \(rule.name) | \(severity) | \(finds) |\n"
+        return "| \(rule.code) | \(rule.name) | \(rule.severity.rawValue) | \(finds) |\n"
       }
       return page + "\n## \(family.0): \(family.1)\n\n| code | name | severity | finds |\n|---|---|---|---|\n"
         + rows.joined()

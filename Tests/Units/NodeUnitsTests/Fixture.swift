@@ -146,7 +146,6 @@ struct Fixture {
     services.append(worker)
     var node = try node(services)
     node.firewall = sourced(true)
-    node.compatibility = .current
     return node
   }
 

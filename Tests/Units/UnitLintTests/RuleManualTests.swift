@@ -13,7 +13,6 @@ import UnitGraphs
     for rule in UnitLintRules.rules {
       #expect(rule.rules.allSatisfy(rules.contains), "two manuals for \(rule.rule.code)")
     }
-    for case let former? in rules.map(\.splitFrom) { #expect(rules.contains { $0.code == former }) }
   }
 
   /// What the manual shows is run: the example is found, the text beside it and the near misses are not.
