@@ -417,7 +417,7 @@ let package = Package(
       "Tool/AllRules",
       [
         "BringUp", "BundleEmission", "Bundles", "CompanionLint", "DebianInstallation", "DiagnosticRendering",
-        "Diagnostics", "DiskPlanning", "FleetModel", "FleetRules", "Hardening", "NetbootCheck",
+        "Diagnostics", "DiskPlanning", "FleetRules", "Hardening", "NetbootCheck",
         "NetbootEmission", "NixEmission", "NodeFiles", "NodeUnits", "Pipeline", "Profiles", "ProgramSources",
         "RolloutPlanning", "SecretGeneration", "SecretStore", "UnitLint", "YAMLSources",
       ]),

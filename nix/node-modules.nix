@@ -58,8 +58,7 @@ let
         if module ? __functor then { imports = [ file ]; } else identity // module // { inherit imports; };
       load = file: withArguments (directory + "/${file}");
 
-      selection = directory + "/modules.nix";
-      shared = if builtins.pathExists selection then selection else ./. + "/default.nix";
+      shared = directory + "/modules.nix";
       # These are names and not paths, because a flake has only the modules that its nodes use.
       used = names: {
         imports = builtins.filter (file: builtins.elem (baseNameOf file) names) (import shared).imports;

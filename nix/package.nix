@@ -26,15 +26,13 @@ let
   # NixOS has no /bin/bash, /usr/bin/php or /lib64/ld-linux-x86-64.so.2.
   commands = [
     (if recipe ? executables then installTree else installFiles)
-    (when "pinned" "patchShebangs --host ${files "pinned"}\n")
     (when "redirected" "sed -i '1s|^#!\\s*\\S*/|#!/usr/bin/env -S |' ${files "redirected"}\n")
     (when "libraries" "autoPatchelf $out\n")
   ];
-  interpreters = map (attribute: pkgs.${attribute}) (recipe.interpreters or [ ]);
   attributes = {
     # Of two programs with one name, the system takes that with the lower number.
     meta.priority = 100;
-    buildInputs = interpreters ++ lib.optional (recipe ? libraries) pkgs.stdenv.cc.cc.lib;
+    buildInputs = lib.optional (recipe ? libraries) pkgs.stdenv.cc.cc.lib;
     nativeBuildInputs = lib.optional (recipe ? libraries) pkgs.autoPatchelfHook;
     autoPatchelfIgnoreMissingDeps = lib.optional (recipe.libraries or null == "optional") "*";
   };

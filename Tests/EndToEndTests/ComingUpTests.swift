@@ -188,7 +188,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("#!/bin/bash\n", #""bash""#), ("#!/usr/bin/env python3\n", #""python3""#),
+    ("#!/bin/bash\n", "pkgs.bash"), ("#!/usr/bin/env python3\n", "pkgs.python3"),
     (
       "\u{7f}ELF\u{2}\u{1}" + String(repeating: "\0", count: 12) + ">" + String(repeating: "\0", count: 50)
         + "/lib64/ld-linux", #""required""#
@@ -199,7 +199,7 @@ import Testing
     let lab = Lab(
       isNixOS: true, program: "{nix: \"self#s\", payload: payloads/s, sha256: \(digest)}",
       files: ["payloads/s": payload])
-    let built = try lab.build("flake/fleet.json")
+    let built = try lab.build("flake/fleet.json", "flake/services/s.nix")
     #expect(built.files.contains(line), "\(built)")
   }
 

@@ -37,7 +37,7 @@ import Testing
         said.output.split(separator: "\n") == [
           ".git", "it's here", "profiles", "secrets", "access: {ssh: '1.x'}", "configuration: '1.x'",
           "configuration: Web_01",
-          "flake: '../../it''s here'", "fleet: {schema: 1, name: machines, imagegen: 0.6.0}", "node: 'null'",
+          "flake: '../../it''s here'", "fleet: {schema: 1, name: machines, imagegen: 0.7.0}", "node: 'null'",
           "node: node-1-x", "node: web-01", "node: web-01-2",
         ])
       let again = try shell("imagegen init --flake \"it's here\"", in: place)
@@ -117,7 +117,6 @@ import Testing
         "diff a", "secrets machines", "operators list --fleet machines", "graph a", "simulate a",
         "lint --node a",
         "bringup machines", "publish a --to root", "pin machines", "install a",
-        "remove machines/a",
         "deploy machines --secrets-only", "secrets adopt machines",
       ] {
         let said = try shell("imagegen " + words, in: place)

@@ -49,7 +49,7 @@ import Testing
       let version = said.replacing(
         "This build is not optimised; scripts/build makes one that is.\n", with: "")
       #expect(
-        try Regex("imagegen 0\\.6\\.0 \\(commit ([0-9a-f]{12,40}(-dirty)?|unknown)\\)\n").wholeMatch(
+        try Regex("imagegen 0\\.7\\.0 \\(commit ([0-9a-f]{12,40}(-dirty)?|unknown)\\)\n").wholeMatch(
           in: version) != nil)
       #expect(try place.require("build", "--version").output == said)
       // Manual pages of one version are the same bytes.

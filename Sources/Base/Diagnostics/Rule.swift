@@ -61,8 +61,6 @@ public struct Rule: Hashable, Sendable {
   public let severity: Severity
   /// The rule that used to find this too. Settings, comments and baselines with its code also mean this one.
   public let splitFrom: Code?
-  /// The version that brought a rule which refuses what earlier ones built.
-  public let since: DottedVersion?
   /// Whether its errors leave the profile understood in full. See `Diagnostic.stopsOnlyReleases`.
   public let stopsOnlyReleases: Bool
   /// What has to be known beyond the file for the rule to run.
@@ -81,12 +79,11 @@ public struct Rule: Hashable, Sendable {
   /// Makes a rule with its manual.
   public init(
     _ code: StaticString, _ name: String, _ severity: Severity = .error, splitFrom: StaticString? = nil,
-    since: String? = nil, stopsOnlyReleases: Bool = false, needs: Need? = nil, finds: String, why: String,
+    stopsOnlyReleases: Bool = false, needs: Need? = nil, finds: String, why: String,
     example: String, instead: String,
     ignoreWhen: String = ""
   ) {
     self.splitFrom = splitFrom.map { Code($0) }
-    self.since = since.map { DottedVersion($0) }
     self.stopsOnlyReleases = stopsOnlyReleases
     self.needs = needs
     self.code = Code(code)

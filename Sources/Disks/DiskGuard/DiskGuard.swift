@@ -45,8 +45,7 @@ public enum DiskGuard {
 
   /// Whether data without any signature saves a further disk that has no `keep`.
   public static func refusesUnrecognisedDisks(of node: Node) -> Bool {
-    (node.ownDisks != nil || node.machineDisks.count > 1)
-      && node.compatibility.includes(.unrecognisedDiskProtection)
+    node.ownDisks != nil || node.machineDisks.count > 1
   }
 }
 

@@ -31,8 +31,6 @@ public struct BuildStep: Sendable {
   public var inputs: SHA256Digest
   /// What it gets, in place of running a command. `output` is then that source as the profile has it.
   public var image: ContainerSource?
-  /// Whether the files of an image that podman builds have the date of the build, and not that of 1970.
-  public var datesFiles: Bool = false
 
   public init(
     command: [String], output: Sourced<String>, excluded: [String], usesAgent: Bool, directory: String,
@@ -62,7 +60,9 @@ public struct BuildStep: Sendable {
   /// Changes whenever the step has to run again.
   public var version: SHA256Digest {
     let words: [String] = [inputs.description, output.value, "\(usesAgent)"] + (image?.words ?? command)
-    return SHA256.digest(of: Array((words + (datesFiles ? ["dated"] : [])).joined(separator: "\0").utf8))
+    // The word is a part of the stored name of each image that was built from a Dockerfile.
+    let suffix: [String] = if case .dockerfile = image { ["dated"] } else { [] }
+    return SHA256.digest(of: Array((words + suffix).joined(separator: "\0").utf8))
   }
 }
 

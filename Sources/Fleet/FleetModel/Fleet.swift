@@ -12,8 +12,6 @@ public struct Fleet: Sendable {
   public var name: Sourced<Name>
   /// The DNS domain of the nodes; without one a node's name is its host name alone.
   @Indirect public var domain: Sourced<DomainName>?
-  /// The checks and defaults that the `imagegen` key selects.
-  public var compatibility: Compatibility = .unversioned
   /// Whether the cluster exists already: then nothing may bootstrap it again.
   @Indirect public var formed: Sourced<Bool>
   /// Version, anti-rollback number and date of what is built.

@@ -11,12 +11,6 @@ extension Node {
 
   /// Whether imagegen's rules decide who reaches sshd on NixOS, which otherwise opens its ports to everyone.
   public var restrictsSSHOnNixOS: Bool {
-    hasFirewall.value && compatibility.includes(.restrictedSSHOnNixOS) && !restrictedSSHPorts.isEmpty
-  }
-
-  /// Returns whether NixOS opens a port for sshd, although the profile restricts it.
-  public func isOpenedForSSH(_ port: Port) -> Bool {
-    target.isNixOS && !compatibility.includes(.restrictedSSHOnNixOS) && port.transport == .tcp
-      && restrictedSSHPorts.contains { $0.range == port.range }
+    hasFirewall.value && !restrictedSSHPorts.isEmpty
   }
 }

@@ -10,8 +10,6 @@ public struct Node: Sendable {
   public var fullName: String
   /// The fleet's name.
   public var fleet: Name
-  /// The checks and defaults that its fleet's `imagegen` key selects.
-  public var compatibility: Compatibility = .unversioned
   /// Eight hexadecimal digits: `networking.hostId`; from the profile or derived from the name.
   @Indirect public var hostID: Sourced<String>
   /// In the order given.

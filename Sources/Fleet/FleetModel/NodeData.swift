@@ -1,5 +1,5 @@
+internal import Diagnostics
 internal import Encodings
-public import Diagnostics
 
 extension Service {
   /// The absolute paths of its `state`, for each instance, and of those `writes` that are for data.
@@ -24,11 +24,8 @@ extension Service {
     existingUnit.map { $0.value.hasPrefix("postgresql.") || $0.value.hasPrefix("postgresql@") } ?? false
   }
 
-  /// Returns the services in which this one may keep data.
-  public func possibleDataStores(under compatibility: Compatibility) -> [Name] {
-    let includesAll = compatibility.includes(.dataOfOptionalDependencies)
-    return dependencies.filter { includesAll || $0.strength == .requires }.map(\.service.value)
-  }
+  /// The services in which this one may keep data.
+  public var possibleDataStores: [Name] { dependencies.map(\.service.value) }
 
   public var restoreTask: ServiceTask? { tasks.first { $0.trigger == .restore } }
 

@@ -13,7 +13,7 @@ extension Node {
   public func enforcement(of port: Port) -> PortEnforcement {
     if port.isLoopback, port.socket != nil || port.hasListenReference { return .loopback }
     let writesFirewallRules = outputs.contains(target.isNixOS ? .nixos : .files)
-    return hasFirewall.value && writesFirewallRules && !isOpenedForSSH(port) ? .firewall : .unenforced
+    return hasFirewall.value && writesFirewallRules ? .firewall : .unenforced
   }
 
   /// Returns whether a port is bound to a network with `managed: false`.

@@ -1,7 +1,7 @@
 internal import Diagnostics
 internal import FleetModel
 
-/// Finds restrictions of sshd's port that lock `deploy` out, or that NixOS ignores.
+/// Finds restrictions of sshd's port that lock `deploy` out.
 enum SSHPortCheck {
   static let lockoutRule: Rule = .init(
     "FL134", "ssh-closed-to-deploy", .warning,
@@ -18,21 +18,9 @@ enum SSHPortCheck {
     var report = Report()
     guard node.hasFirewall.value else { return report }
     for port in node.restrictedSSHPorts {
-      if let finding = node.isOpenedForSSH(port)
-        ? ignoredRestriction(of: port, on: node) : lockout(by: port, on: node)
-      {
-        report.add(finding)
-      }
+      if let finding = lockout(by: port, on: node) { report.add(finding) }
     }
     return report
-  }
-
-  private static func ignoredRestriction(of port: Port, on node: Node) -> Diagnostic {
-    Diagnostic(
-      OpenPortCheck.rule, "port \(port.range) is restricted, but NixOS opens it to everyone for sshd",
-      at: port.name.span,
-      help: "make sure that the port admits your own address, and set `imagegen: 0.6.0` in fleet.yaml",
-      node: node.name.value.description)
   }
 
   /// Returns the warning for a port that does not answer at the address of `access.ssh`, or else at the node's first one.

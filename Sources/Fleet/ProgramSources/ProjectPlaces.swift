@@ -101,26 +101,14 @@ public struct ProjectPlaces: Sendable {
     }
 
     /// The place that the output of a build step is in or above. A source among the profiles may have its output there.
-    ///
-    /// An output is harmless if it is only beside imagegen's files, as `out/site` and `profiles/shop/dist` are.
-    public func place(replacedBy output: String, of source: String, checkout top: String)
-      -> (title: String, isHarmless: Bool)?
-    {
+    public func place(replacedBy output: String, of source: String, checkout top: String) -> String? {
       let contains = { (outer: String, inner: String) in FileTree.relative(inner, to: outer) != nil }
       let places: [(path: String, title: String)] =
         profiles.map { ($0, "the profiles") } + closed
         + [top, source].map { (HostFile.real($0 + "/.git"), "git's own directory") }
-      let met: [(path: String, title: String)] = places.filter {
+      return places.first {
         contains(output, $0.path) || (contains($0.path, output) && !contains($0.path, source))
-      }
-      let harmed = met.first { place in
-        guard let entry = FileTree.relative(output, to: place.path)?.split(separator: "/").first else {
-          return true
-        }
-        if results.contains(place.path) { return isOwn(entry) }
-        return !fleets.contains { contains(place.path, $0) }
-      }
-      return (harmed ?? met.first).map { ($0.title, harmed == nil) }
+      }?.title
     }
 
     /// Whether a directory of the user's leaves out a path below it.

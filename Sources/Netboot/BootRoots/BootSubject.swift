@@ -23,7 +23,7 @@ public struct BootSubject: Sendable {
     var own = BootPlan()
     // What was wiped and installed is in the command line, and decides nothing else about a boot.
     own.machines = [machine.withoutHistory]
-    (own.machines[0].groups, own.machines[0].guardsGroups) = ([], false)
+    own.machines[0].groups = []
     own.machines[0].wiring = nil
     let addresses = machine.cards.compactMap(\.address)
     let subnets: [BootSubnet] = plan.subnets.filter { addresses.contains(where: $0.block.contains) }

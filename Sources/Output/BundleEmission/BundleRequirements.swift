@@ -35,8 +35,7 @@ struct BundleRequirements {
         fingerprint: nil)
     }
     if node.machine.memory.span != nil { manifest.memory = Int(clamping: node.machine.memory.bytes) }
-    manifest.hasStrictLibrarySearch =
-      fleet.compatibility.includes(.strictLibrarySearch) && mayShipDynamicProgram
+    manifest.hasStrictLibrarySearch = mayShipDynamicProgram
     manifest.users = users
     if !node.target.isNixOS { manifest.host = host }
     manifest.ports = node.services.flatMap(node.portRows)

@@ -106,15 +106,13 @@ public enum ImageFitness {
     let lacksDirectory = known.map { !contents.firmware.contains($0.directory) } ?? false
     let file = contents.missingFirmware[module.value]
     guard lacksDirectory || file != nil else { return nil }
-    let isRequired =
-      known.map { !$0.hasSafeMode || node.compatibility.includes(.firmwareAgainstSafeMode) } ?? false
     let help =
       known.map { "add netboot: {firmware-files: [\($0.package)]}\($0.remark)" }
       ?? "add the package that `apt-file search \(file ?? name)` names to netboot: {firmware-files: […]}"
     return Diagnostic(
       NetbootRules.firmwareMissing,
       "the boot image has no firmware files for \(name)" + (file.map { ", such as \($0)" } ?? ""),
-      at: module.span, help: help, severity: lacksDirectory && isRequired ? .error : .warning,
+      at: module.span, help: help, severity: lacksDirectory ? .error : .warning,
       node: node.name.value.description)
   }
 

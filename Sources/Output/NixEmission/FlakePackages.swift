@@ -15,7 +15,7 @@ struct FlakePackages {
 
   /// `onNodePrograms`: packaged for the systems whose nodes run them.
   init(
-    _ nodes: NixNodes, compatibility: Compatibility, onNodePrograms: [Architecture: OnNodeProgram],
+    _ nodes: NixNodes, onNodePrograms: [Architecture: OnNodeProgram],
     _ report: inout Report
   ) {
     var files: [String: Sourced<SHA256Digest>] = [:]
@@ -58,7 +58,7 @@ struct FlakePackages {
       }
       packages[system, default: []].insert(attribute)
       recipes[system, default: [:]][attribute, default: PackageRecipe()].add(
-        program, compatibility: compatibility)
+        program)
     }
     for (architecture, name) in nodes.onNodePrograms {
       let system = architecture.nixSystem

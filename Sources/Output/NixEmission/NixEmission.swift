@@ -44,7 +44,7 @@ public enum NixEmission {
     ]
     let selection = ModuleSelection(
       node: node, plan: plan, hasFirstBootSteps: services.hasSteps, closesPorts: network.closesPorts)
-    if selection.isNeeded { modules.append((ModuleSelection.fileName, selection.expression)) }
+    modules.append((ModuleSelection.fileName, selection.expression))
     if let plan { modules.append(("disko.nix", DiskoModule(plan, of: node).expression)) }
     if let own = node.ownDisks?.module {
       // Among the files that it refers to.
@@ -105,7 +105,7 @@ public enum NixEmission {
     FlakeFile.checkNames(fleet.roster, &report)
     report.merge(FlakeFile.report(onInstallersOf: nodes.moduleUsage.nodesWithInstaller, among: fleet.roster))
     let inputs = FlakeInputs(fleet, nodes: nodes, &report)
-    let packages = FlakePackages(nodes, compatibility: fleet.compatibility, onNodePrograms: programs, &report)
+    let packages = FlakePackages(nodes, onNodePrograms: programs, &report)
     for architecture in nodes.architecturesWithSteps {
       guard case .absent(let reason, let help)? = programs[architecture] else { continue }
       // That of x86_64 is missing only in debug builds; the others are built on request.

@@ -6,34 +6,24 @@ internal import FleetModel
 struct PackageRecipe {
   private var isTree: Bool = false
   private var executables: Set<String> = []
-  /// Attributes of nixpkgs, by script.
-  private var pinned: [String: String] = [:]
   private var redirected: Set<String> = []
   private var needsLibraries: Bool = false
   /// A directory may have binaries that never run on a node, so their libraries must not fail the build.
   private var wantsLibraries: Bool = false
 
-  mutating func add(_ program: Program, compatibility: Compatibility) {
+  mutating func add(_ program: Program) {
     isTree = isTree || program.treePackage != nil
     executables.insert(program.executable.value)
     needsLibraries = needsLibraries || program.payload?.interpreter == .loader
     wantsLibraries = wantsLibraries || program.companions.contains { $0.interpreter == .loader }
-    for script in ProgramScripts(program).all {
-      if let attribute = script.defaultPackage, !compatibility.includes(.interpretersFromPath) {
-        pinned[script.file] = attribute
-      } else if script.lookup == .redirected {
-        redirected.insert(script.file)
-      }
-    }
+    redirected.formUnion(ProgramScripts(program).all.filter { $0.lookup == .redirected }.map(\.file))
   }
 
   var json: JSONValue {
     let libraries: String? = needsLibraries ? "required" : wantsLibraries ? "optional" : nil
     return .object([
       "executables": JSONValue.strings(ifAny: isTree ? executables.sorted() : []),
-      "interpreters": JSONValue.strings(ifAny: Set(pinned.values).sorted()),
       "libraries": libraries.map(JSONValue.string),
-      "pinned": JSONValue.strings(ifAny: pinned.keys.sorted()),
       "redirected": JSONValue.strings(ifAny: redirected.sorted()),
     ])
   }

@@ -19,7 +19,7 @@ struct ProgramLinks {
   private(set) var directories: [(path: TargetPath, suffix: String)] = []
 
   init(of program: Program, on node: Node) {
-    guard node.compatibility.includes(.directoryLinks), program.treePackage != nil,
+    guard program.treePackage != nil,
       let top = program.directoryPath,
       Self.parents.contains(where: top.description.hasPrefix)
     else {

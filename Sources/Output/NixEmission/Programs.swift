@@ -8,7 +8,6 @@ struct Programs {
   typealias Package = (attribute: Program.FlakeAttribute, expression: Sourced<NixExpression>)
 
   private let system: String
-  private let usesNodePackages: Bool
   private var linkedDirectories: Set<TargetPath> = []
   private var packages: [(path: [String], value: Sourced<NixExpression>)] = []
   private var byPath: [TargetPath: Package] = [:]
@@ -20,7 +19,6 @@ struct Programs {
 
   init(of node: Node, _ report: inout Report) {
     system = node.target.architecture.value.nixSystem
-    usesNodePackages = node.compatibility.includes(.packagesFromNode)
     for service in node.services {
       for program in service.programs { add(program, of: service, node: node, &report) }
     }
@@ -116,15 +114,12 @@ struct Programs {
   /// As the `nix` command looks attributes up: `packages` first, then `legacyPackages`, which is where
   /// nixpkgs has them.
   private func package(_ nix: Program.FlakeAttribute) -> NixExpression {
-    if usesNodePackages, nix.input == "nixpkgs" { return ConfigurationModule.package(nix.attribute) }
-    if usesNodePackages, nix.input == "self" {
+    if nix.input == "nixpkgs" { return ConfigurationModule.package(nix.attribute) }
+    if nix.input == "self" {
       return .apply(
         .reference("self", "lib", "packageWith"), [.name("pkgs"), .literal(system), .literal(nix.attribute)])
     }
     let tail = [NixKey.literal(system), .literal(nix.attribute)]
-    if nix.input == "self" {
-      return .select(.name("self"), [.literal("packages")] + tail, fallback: nil)
-    }
     let legacy =
       [NixKey.literal("legacyPackages"), .literal(system)]
       + nix.attribute.pieces(at: ".").map { .literal(String($0)) }

@@ -40,11 +40,10 @@ extension SystemFiles {
 
   /// What needrestart must not restart. A job would start its work again.
   private func sparedUnits(beside packaged: [Service]) -> [String] {
-    let sparesAll: Bool = node.compatibility.includes(.needrestartExclusions)
     let names: Set<Name> = votingServices.union(packaged.map(\.name.value))
     return node.services.flatMap { service -> [String] in
-      let isSpared: Bool = names.contains(service.name.value) || (sparesAll && service.existingUnit == nil)
-      let jobs: [ServiceTask] = sparesAll ? service.tasks.filter { $0.schedule != nil } : []
+      let isSpared: Bool = names.contains(service.name.value) || service.existingUnit == nil
+      let jobs: [ServiceTask] = service.tasks.filter { $0.schedule != nil }
       return (isSpared ? service.startedUnits : []) + jobs.map { service.unitName(of: $0) + ".service" }
     }
   }

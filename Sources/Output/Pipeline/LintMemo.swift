@@ -9,8 +9,6 @@ struct LintMemo: Sendable {
     let shape: UnitShape
     /// The values that the shape leaves out.
     let rest: String
-    /// One memo may serve several fleets, whose versions decide some severities.
-    let compatibility: Compatibility
     let foreignUnits: [String]
     let knowledge: [UInt8]
   }
@@ -29,7 +27,7 @@ struct LintMemo: Sendable {
   /// - Parameter knowledge: Describes what else `lint` knows of the node.
   func report(on shape: UnitShape, of node: Node, knowledge: [UInt8] = [], lint: () -> Report) -> Report {
     let key = Key(
-      shape: shape, rest: Self.rest(of: shape, node), compatibility: node.compatibility,
+      shape: shape, rest: Self.rest(of: shape, node),
       foreignUnits: node.foreignUnits, knowledge: knowledge)
     if let report = results[key]?.report(for: shape) { return report }
     let report = lint()

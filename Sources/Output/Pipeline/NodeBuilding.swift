@@ -45,7 +45,7 @@ public enum NodeBuilding {
     // Plan and check its disks and units.
     let disks = planDisks(of: node)
     report.merge(disks.report)
-    report.merge(checkSystem(of: node, in: context.fleet))
+    report.merge(checkSystem(of: node))
     let units = NodeUnits.units(for: node)
     report.merge(units.report)
     guard let unitFiles = units.value, !report.hasErrors else { return Checked(nil, report) }
@@ -84,11 +84,11 @@ public enum NodeBuilding {
   }
 
   /// Returns the findings about the node's disk key files, mounts, system names and enclosed files.
-  private static func checkSystem(of node: Node, in fleet: Fleet) -> Report {
+  private static func checkSystem(of node: Node) -> Report {
     var report = KeyFileCheck(for: node)?.report ?? Report()
     report.merge(SystemMounts.report(on: node))
     report.merge(SystemNames.report(on: node))
-    report.merge(EnclosedFiles.report(on: node, in: fleet))
+    report.merge(EnclosedFiles.report(on: node))
     return report
   }
 
@@ -99,8 +99,7 @@ public enum NodeBuilding {
       draft.findings.merge(generated.report)
       guard let files = generated.value else { continue }
       draft.artifacts += files
-      let settings = LintSettings(compatibility: draft.fleet.compatibility)
-      draft.findings.merge(NodeCompanions(files, of: draft.node).findings(settings))
+      draft.findings.merge(NodeCompanions(files, of: draft.node).findings(LintSettings()))
     }
     return draft
   }

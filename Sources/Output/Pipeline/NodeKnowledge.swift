@@ -13,7 +13,7 @@ public enum NodeKnowledge {
 
   /// Returns the settings with which `build` lints the node's units.
   static func buildSettings(for node: Node) -> LintSettings {
-    var settings = LintSettings(compatibility: node.compatibility)
+    var settings = LintSettings()
     settings.refusesIgnoredLines = true
     return settings
   }

@@ -38,10 +38,9 @@ public enum NodeUnitLint {
     var dropInSettings = settings
     dropInSettings.files = KnownFiles()
     let known = Set(report.diagnostics.map(Claim.init))
-    for var finding in UnitLint.run(generated: files, dropInSettings, stock: stock.amongOthers).diagnostics {
+    for finding in UnitLint.run(generated: files, dropInSettings, stock: stock.amongOthers).diagnostics {
       let isAboutDropIn = finding.isPath || finding.unit.map(node.existingUnits.contains) == true
       guard isAboutDropIn, !known.contains(Claim(finding)) else { continue }
-      if !node.compatibility.includes(.lintedDropIns) { finding.severity = min(finding.severity, .warning) }
       report.add(finding)
     }
     return report

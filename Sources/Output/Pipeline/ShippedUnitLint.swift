@@ -28,13 +28,7 @@ struct ShippedUnitLint {
     if !userEntries.isEmpty {
       findings += Self.lint(userEntries, beside: [], settings: settings, stock: .user)
     }
-    return findings.filter { !settings.isUnaskedTaste($0.code) }.map { finding in
-      var finding = finding
-      if !node.compatibility.includes(.lintedShippedUnits) {
-        finding.severity = min(finding.severity, .warning)
-      }
-      return finding
-    }
+    return findings.filter { !settings.isUnaskedTaste($0.code) }
   }
 
   private static func lint(

@@ -6,7 +6,6 @@ import NodeUnits
 struct PortReach {
   private let port: Port
   private let enforcement: PortEnforcement
-  private let isOpenedForSSH: Bool
   private let openings: [PortAccess.Opening]
   private let unmanagedAddresses: [LinkAddress]
 
@@ -14,7 +13,6 @@ struct PortReach {
     self.port = port
     unmanagedAddresses = node.unmanagedAddresses
     enforcement = node.enforcement(of: port)
-    isOpenedForSSH = node.hasFirewall.value && node.isOpenedForSSH(port)
     openings = enforcement == .firewall ? PortAccess.openings(for: port, on: node) : []
   }
 
@@ -37,7 +35,7 @@ struct PortReach {
     case .loopback: "loopback address"
     case .firewall where includesEveryone && !port.isForClients: "nothing: the firewall cannot identify peers"
     case .firewall: "firewall"
-    case .unenforced: isOpenedForSSH ? "nothing: NixOS opens it for sshd" : "nothing: no firewall"
+    case .unenforced: "nothing: no firewall"
     }
   }
 

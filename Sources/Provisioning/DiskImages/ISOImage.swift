@@ -37,9 +37,6 @@ public struct ISOImage {
   /// What it does with the node's disks.
   public var disks: [OrderedDisk] { terms.disks(of: node) }
 
-  /// Whether a script has to agree to that with `--yes`.
-  public var needsConsent: Bool { node.compatibility.includes(.isoWipeConfirmation) }
-
   /// What the operator does with it.
   public func steps(hasRelease: Bool) -> [String] {
     let (name, pin) = (node.identity, "--pin \(node.name.value)=SHA256:…")

@@ -13,8 +13,6 @@ public struct ArmedMachine: Sendable {
   public let expiry: Int?
   /// Whether the root knew it as installed before this order.
   public let wasInstalled: Bool
-  /// Whether its fleet demands an answer to the question, and lets the server end an expired order.
-  public let isStrict: Bool
   /// Whether it installs Debian without another command.
   public let installsItself: Bool
   /// Whether nixos-anywhere installs it.
@@ -24,10 +22,10 @@ public struct ArmedMachine: Sendable {
   public let lacksSecrets: Bool
 
   init(
-    _ node: Node, on terms: WipeTerms, wasInstalled: Bool, isStrict: Bool, installsItself: Bool,
+    _ node: Node, on terms: WipeTerms, wasInstalled: Bool, installsItself: Bool,
     secrets: SecretStores
   ) {
-    (self.wasInstalled, self.isStrict) = (wasInstalled, isStrict)
+    self.wasInstalled = wasInstalled
     (name, fleet) = (node.identity, node.fleet.description)
     (disks, expiry) = (terms.disks(of: node), terms.validity?.upperBound)
     (self.installsItself, isNixOS) = (installsItself, node.target.isNixOS)

@@ -12,7 +12,6 @@ struct Arming {
     /// With what the root knows of it.
     let machine: BootMachine
     let ticket: OrderTicket
-    let isStrict: Bool
   }
 
   /// Installed machines that are not armed with the rest of their fleet.
@@ -26,9 +25,7 @@ struct Arming {
   {
     if view.rights.onlyPublishes { throw view.rights.refusal(to: "arm") }
     if !view.exists {
-      if !request.isTrial, selected.fleets.contains(where: { $0.compatibility.includes(.existingBootRoot) }) {
-        throw LocalRoot.absence(of: shellWord(request.root))
-      }
+      guard request.isTrial else { throw LocalRoot.absence(of: shellWord(request.root)) }
       request.warn(
         "\(request.root) is not a PXE directory yet, so it knows of no installed machine; check --to")
     }
@@ -46,7 +43,6 @@ struct Arming {
   /// - Parameter plan: The root's plan with these nodes published in it.
   init(_ request: PublishRequest, _ selected: PublishedNodes, in plan: BootPlan) throws(CommandFailure) {
     self.request = request
-    let strict: [Name] = selected.fleets.filter { $0.compatibility.includes(.strictArming) }.map(\.name.value)
     for node in selected.nodes.map(\.node) where request.isArming {
       guard let machine = plan.machine(node.name.value, in: node.fleet) else { continue }
       if machine.history.isInstalled, selected.wholeFleets.contains(node.fleet), !request.armsInstalled {
@@ -54,10 +50,7 @@ struct Arming {
       } else {
         let given: OrderTicket? = request.tickets[node.identity]
         let ticket: OrderTicket = if let given { given } else { try OrderTicket(for: machine) }
-        choices.append(
-          Choice(
-            node: node, machine: machine, ticket: ticket,
-            isStrict: given != nil || strict.contains(node.fleet)))
+        choices.append(Choice(node: node, machine: machine, ticket: ticket))
       }
     }
   }
@@ -66,7 +59,7 @@ struct Arming {
   func orders(at now: Int, installing systems: [String: [StoredFile]]) -> [String: Edition.Arming] {
     choices.reduce(into: [:]) { orders, choice in
       var order: BootOrder = choice.machine.nextOrder(nonce: choice.ticket.nonce, at: now)
-      (order.terms, order.hasChosenLifetime) = (terms(of: choice, at: now), choice.isStrict)
+      (order.terms, order.hasChosenLifetime) = (terms(of: choice, at: now), true)
       order.system = systems[choice.node.identity] ?? []
       orders[choice.node.identity] = Edition.Arming(order: order, shown: choice.ticket.standing)
     }
@@ -77,7 +70,6 @@ struct Arming {
     choices.map {
       ArmedMachine(
         $0.node, on: terms(of: $0, at: now), wasInstalled: $0.machine.history.isInstalled,
-        isStrict: $0.isStrict,
         installsItself: systems[$0.node.identity] != nil, secrets: request.secrets)
     }
   }
@@ -92,6 +84,6 @@ struct Arming {
   }
 
   private func terms(of choice: Choice, at now: Int) -> WipeTerms {
-    request.wipe.terms(for: choice.node, now: now, standard: choice.isStrict ? 86400 : nil)
+    request.wipe.terms(for: choice.node, now: now, standard: BootOrder.defaultLifetime)
   }
 }

@@ -165,7 +165,7 @@ public struct Publication: Sendable {
     // A refusal comes before Debian is built, and an order's time begins after that.
     edition.orders = arming.orders(at: view.now, installing: [:])
     try loaders.checkOrders(of: edition)
-    if request.isArming { try revised(edition, view).warnings.forEach(request.warn) }
+    if request.isArming { _ = try revised(edition, view) }
     let installing: [BootMachine] = edition.machines.compactMap { plan.machine($0.node, in: $0.fleet) }.filter
     {
       edition.orders[$0.identity] != nil || $0.order?.system.isEmpty == false && !view.rights.onlyPublishes
@@ -198,10 +198,7 @@ public struct Publication: Sendable {
     edition.resetsLoaders = request.resetsLoaders
     edition.interrupted = request.interrupted.compactMap(Name.init)
     edition.prepareDiscovery(in: request.discovery ?? view.plan.discovery, of: selected.fleets)
-    for fleet in selected.fleets {
-      edition.addGroups(
-        of: fleet, isGuarded: fleet.formed.value || fleet.compatibility.includes(.voterProtection))
-    }
+    for fleet in selected.fleets { edition.addGroups(of: fleet) }
     edition.acknowledgeOrders(of: view.plan)
     return edition
   }

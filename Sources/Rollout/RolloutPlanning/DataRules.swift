@@ -3,7 +3,7 @@ public import Diagnostics
 /// What keeps a rollout from parting services and their data.
 public enum DataRules {
   public static let leftBehind: Rule = Rule(
-    "RO130", "data-left-behind", since: "0.4.0",
+    "RO130", "data-left-behind",
     finds: "A data directory that starts empty or outdated, while another one loses its service.",
     why: """
       A service that was renamed or moved would be ready, and serve nothing. New data would go to the new directory, \
@@ -23,14 +23,14 @@ public enum DataRules {
     instead: "imagegen deploy web1 --restore  # on its replacement")
 
   public static let lostCluster: Rule = .init(
-    "RO200", "lost-cluster", since: "0.6.0",
+    "RO200", "lost-cluster",
     finds: "A formed cluster with a backup, of which no voter has the data.",
     why: """
       A member of a formed cluster starts empty and gets its data from its peers, so none would get any. The backups \
       of the empty cluster would then displace those with the data.
       """,
-    example: "fleet: {schema: 1, name: registry, imagegen: 0.6.0, formed: true}  # all machines are new",
-    instead: "fleet: {schema: 1, name: registry, imagegen: 0.6.0}  # until `deploy --restore` has succeeded")
+    example: "fleet: {schema: 1, name: registry, formed: true}  # all machines are new",
+    instead: "fleet: {schema: 1, name: registry}  # until `deploy --restore` has succeeded")
 
   public static let restoredVoters: Rule = .init(
     "RO201", "too-many-restored-voters", .warning,

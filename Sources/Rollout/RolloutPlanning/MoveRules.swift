@@ -3,14 +3,14 @@ public import Diagnostics
 /// What is said when a service gets another node, or a node another address.
 public enum MoveRules {
   public static let twoCopies: Rule = Rule(
-    "RO160", "data-service-runs-twice", since: "0.4.0",
+    "RO160", "data-service-runs-twice",
     finds: "A service with data that would start on its new node while it still runs on the old one.",
     why: "Both copies accept writes, and those that reach the old node are missing on the new one.",
     example: "imagegen deploy web2  # after the service has moved from web1 to web2",
     instead: "imagegen deploy web1 web2")
 
   public static let missingAddress: Rule = Rule(
-    "RO161", "address-not-on-machine", since: "0.4.0",
+    "RO161", "address-not-on-machine",
     finds: "A new address of a node that its machine does not have.",
     why: """
       Other nodes would send their requests there, and still pass their own health checks. This is only a warning where \

@@ -44,11 +44,6 @@ public struct ManualEntry: Sendable {
     if let standard = key.standard { add("Default", standard.replacing("`", with: "")) }
     if let effect = key.effect { add("Effect", effect.replacing("`", with: "")) }
     sections.append(Section(title: "Example", text: key.snippet, isCode: true))
-    if key.description == CompatibilityManual.key {
-      sections += CompatibilityManual.versions.map { version in
-        Section(title: "From \(version)", text: CompatibilityManual.text(for: version), isCode: true)
-      }
-    }
   }
 
   public var text: String {

@@ -40,7 +40,6 @@ public enum RuleCatalogue {
     + DataRules.all + HookRules.all + ProfileFlawRules.all + MoveRules.all + StackRules.all + ArrayRules.all
     + CompanionRules.all
     + SystemRules.all + HostRules.all + DepartureRules.all + SecurityRules.all
-    + CompatibilityManual.rules
 
   /// The rule of a code, in any case, or of a name.
   public static func rule(_ word: String) -> Rule? {

@@ -45,19 +45,16 @@ struct Findings {
 
   func isOpen(name: String, in file: CompanionFile) -> Bool { placeholders.isIn(name: name, of: file.text) }
 
-  /// - Parameters:
-  ///   - meant: What the text at `span` was probably meant to be.
-  ///   - isNew: Whether earlier versions passed this, although they had the rule.
-  ///   - change: The change that began to report it, if it is new.
+  /// - Parameter meant: What the text at `span` was probably meant to be.
   mutating func add(
     _ rule: Rule, _ message: String, at span: Span, help: String, meant: String? = nil, related: [Label] = [],
-    unit: String? = nil, isNew: Bool = false, since change: Compatibility.Change = .stricterLintRules
+    unit: String? = nil
   ) {
     guard settings.isReported(rule.code) else { return }
     let finding: Diagnostic = Diagnostic(
       rule, message, at: span, related: related, help: meant.map { "did you mean \($0)?" } ?? help,
       fix: meant.map { Fix(.unsafe, [Fix.Edit(span, $0)]) }, unit: unit)
-    all.append(settings.weighed(settings.new(finding, if: isNew, since: change), of: rule))
+    all.append(settings.weighed(finding, of: rule))
   }
 
   /// Reports what came with a later systemd than the files are for.

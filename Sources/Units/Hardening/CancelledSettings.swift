@@ -66,10 +66,9 @@ public struct CancelledSettings {
   }
 
   private func finding(on subject: String, at span: Span?, _ cause: Cause) -> Diagnostic {
-    let rule = HardeningRules.cancelledSetting
-    return Diagnostic(
-      rule, "\(subject) has no effect: \(cause.reason)", at: span, help: cause.remedy,
-      severity: node.compatibility.severity(of: rule))
+    Diagnostic(
+      HardeningRules.cancelledSetting, "\(subject) has no effect: \(cause.reason)", at: span,
+      help: cause.remedy)
   }
 
   private var userRemedy: String { "add `user: \(service.name.value)` to the service" }

@@ -25,21 +25,10 @@ public enum Hardening {
   ///
   /// An unknown preset is reported and read as `network-daemon`.
   public static func directives(
-    for sandbox: Sandbox, identity: Identity, ports: [Port], compatibility: Compatibility = .current
+    for sandbox: Sandbox, identity: Identity, ports: [Port]
   ) -> Checked<[UnitFile.Directive]> {
     var report = Report()
-    var preset = resolve(sandbox.preset, &report)
-    if preset.name == Preset.containerHost.name, !runsContainers(sandbox, under: compatibility) {
-      preset = .restrictedContainerHost
-      report.add(
-        Diagnostic(
-          HardeningRules.restrictedContainers,
-          "in this fleet, `container-host` restricts the service's containers, and a restart ends them",
-          at: sandbox.preset.span,
-          help:
-            "set `imagegen: \(ToolVersion.number)` under `fleet` in fleet.yaml; `imagegen explain fleet.imagegen` lists what else that changes"
-        ))
-    }
+    let preset = resolve(sandbox.preset, &report)
     checkAccount(identity, preset, sandbox.preset, &report)
     let port = ports.first { $0.number.value.isPrivileged && $0.socket == nil }?.number
     guard port != nil || !sandbox.exceptions.isEmpty else { return Checked(preset.directives, report) }
@@ -51,11 +40,6 @@ public enum Hardening {
     report.merge(application.report)
     if let port { checkPort(port, in: application.lines, exceptions: exceptions, &report) }
     return Checked(application.lines.sortedDirectives, report)
-  }
-
-  /// Returns whether a service with this sandbox starts containers that have to outlive its restarts.
-  public static func runsContainers(_ sandbox: Sandbox, under compatibility: Compatibility) -> Bool {
-    sandbox.preset.value == Preset.containerHost.name && compatibility.includes(.unrestrictedContainerHost)
   }
 
   /// The directives of a preset alone.

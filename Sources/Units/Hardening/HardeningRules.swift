@@ -58,17 +58,6 @@ public enum HardeningRules {
     ignoreWhen:
       "The service gets the port from a socket unit, or net.ipv4.ip_unprivileged_port_start allows it.")
 
-  static let restrictedContainers: Rule = .init(
-    "PR087", "container-host-ends-containers", .warning,
-    finds: "The preset `container-host` in a fleet whose `imagegen` is earlier than 0.5.0.",
-    why: """
-      Every restart of the service ends its containers, and a container that asks for a capability such as \
-      CAP_SYS_MODULE does not start. The release that raises the version ends no container.
-      """,
-    example: "fleet: {schema: 1, name: cluster}",
-    instead: "fleet: {schema: 1, name: cluster, imagegen: \(ToolVersion.number)}",
-    ignoreWhen: "The service starts no containers itself.")
-
   static let droppedItems: Rule = .init(
     "PR088", "sandbox-exception-drops-items", .warning,
     finds: "A sandbox exception that replaces a list of the preset, and so drops some of its items.",
@@ -89,11 +78,11 @@ public enum HardeningRules {
     instead: "except: {PrivateDevices: {value: no, reason: \"opens /dev/kvm\"}}")
 
   static let cancelledSetting: Rule = .init(
-    "PR170", "sandbox-setting-cancelled", since: "0.6.0",
+    "PR170", "sandbox-setting-cancelled",
     finds: "A sandbox exception or a path in `writes` that another setting of the unit cancels.",
     why: """
       systemd loads the unit without a message, and the service stays restricted. A service without `user` has \
-      DynamicUser=, which implies six restrictions. It is a warning unless fleet.yaml says `imagegen: 0.6.0` or later.
+      DynamicUser=, which implies six restrictions.
       """,
     example: "sandbox: {except: {PrivateTmp: {value: no, reason: \"shares /tmp\"}}}",
     instead: "user: app\nsandbox: {except: {PrivateTmp: {value: no, reason: \"shares /tmp\"}}}")
@@ -112,6 +101,6 @@ public enum HardeningRules {
   /// All of them, in order of code.
   public static let all: [Rule] = [
     unknownPreset, unknownDirective, missingReason, badValue, needsRoot, emptyException, privilegedPort,
-    restrictedContainers, droppedItems, impossibleOperation, cancelledSetting, restrictedWithoutSandbox,
+    droppedItems, impossibleOperation, cancelledSetting, restrictedWithoutSandbox,
   ]
 }

@@ -1,4 +1,5 @@
 internal import Diagnostics
+internal import FleetModel
 internal import SystemdUnits
 
 /// A named sandbox: what a kind of program may not do.
@@ -185,25 +186,8 @@ extension Preset {
       ],
     ])
 
-  /// What `container-host` means in a fleet without `Compatibility.Change.unrestrictedContainerHost`.
-  static let restrictedContainerHost: Preset = .init(
-    containerHost.name, containerHost.summary, needsRoot: true,
-    settings: [
-      Setting(
-        "CapabilityBoundingSet",
-        "~CAP_AUDIT_CONTROL CAP_BLOCK_SUSPEND CAP_LINUX_IMMUTABLE CAP_MAC_ADMIN CAP_MAC_OVERRIDE",
-        "~CAP_SYS_BOOT CAP_SYS_MODULE CAP_SYS_PACCT CAP_SYS_RAWIO CAP_SYS_TIME CAP_SYS_TTY_CONFIG",
-        "~CAP_WAKE_ALARM"),
-      Setting("Delegate", "yes"),
-      Setting("LockPersonality", "yes"),
-      Setting("RestrictRealtime", "yes"),
-      Setting("SystemCallArchitectures", "native"),
-      Setting("SystemCallErrorNumber", "EPERM"),
-      Setting("SystemCallFilter", "~@clock @cpu-emulation @module @obsolete @raw-io @reboot @swap"),
-    ])
-
   static let containerHost = Preset(
-    "container-host",
+    Sandbox.containerHostPreset,
     "a container runtime or node agent, such as containerd or k3s",
     needsRoot: true, settings: [Setting("Delegate", "yes")],
     because: [

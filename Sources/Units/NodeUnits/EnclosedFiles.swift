@@ -21,7 +21,7 @@ public enum EnclosedFiles {
   }
 
   /// A finding for each.
-  public static func report(on node: Node, in fleet: Fleet) -> Report {
+  public static func report(on node: Node) -> Report {
     var report = Report()
     let owned = WrittenDirectories(node).all.filter { $0.owner != .root }
     let services = node.services.filter { !$0.identity.isRoot && !node.leavesDirectoriesToModule(of: $0) }
@@ -44,8 +44,7 @@ public enum EnclosedFiles {
           NodeUnitRules.enclosedFile, "\(file.path.value) cannot be installed in \(directory), \(reason)",
           at: file.place ?? span,
           related: file.place == nil ? [] : span.map { [Label("the directory", at: $0)] } ?? [],
-          help: "keep the file outside that directory; a service that changes it needs a copy of its own",
-          severity: fleet.compatibility.severity(of: NodeUnitRules.enclosedFile)))
+          help: "keep the file outside that directory; a service that changes it needs a copy of its own"))
     }
     return report
   }

@@ -12,9 +12,7 @@ public struct ExecutableState {
   public init(of service: Service, on node: Node) {
     self.service = service
     isMountedNoExec = Hardening.forbidsExecutingState(of: service, on: node)
-    isOpened =
-      node.compatibility.includes(.executableState)
-      && service.sandbox.preset.value != Hardening.defaultPreset.name
+    isOpened = service.sandbox.preset.value != Hardening.defaultPreset.name
   }
 
   /// The values of `ExecPaths=`.

@@ -24,10 +24,7 @@ struct MountWatchUnit {
 
   /// Returns whether a service gets an instance. The unit of a NixOS module has no drop-in that could ask for one.
   static func watches(_ service: Service, on node: Node) -> Bool {
-    let hasData =
-      !service.writablePaths.isEmpty
-      || (!service.state.isEmpty && node.compatibility.includes(.stateOnLateMounts))
-    guard hasData else { return false }
+    guard !service.writablePaths.isEmpty || !service.state.isEmpty else { return false }
     return service.isGenerated
       || (service.existingUnit?.value.hasSuffix(".service") == true && !node.target.isNixOS)
   }

@@ -11,12 +11,11 @@ public enum NodeUnitRules {
     ignoreWhen: "The file is for another program.")
 
   static let enclosedFile = Rule(
-    "PR099", "file-in-written-directory", since: "0.2.0",
+    "PR099", "file-in-written-directory",
     finds: "A file, program or secret of a release inside a directory that a service writes to.",
     why: """
       The installer would create the directory for root before the service's user gets it, and systemd-tmpfiles \
-      refuses to set an owner below a user's directory. The service could also replace the signed file. Unless fleet.yaml \
-      says `imagegen: 0.2.0` or later, this is a warning, and a directory of `writes` gets its owner at every boot and release.
+      refuses to set an owner below a user's directory. The service could also replace the signed file.
       """,
     example: "user: redis\nwrites: [/srv/redis]\nfiles: {config: {path: /srv/redis/redis.conf, …}}",
     instead: "user: redis\nwrites: [/srv/redis]\nfiles: {config: {path: /etc/redis/redis.conf, …}}")
@@ -78,8 +77,8 @@ public enum NodeUnitRules {
     "PR172", "program-in-state", .warning,
     finds: "A program in the state directory of a service without `user`, where it cannot be executed.",
     why: """
-      From version 257, systemd mounts a dynamic user's state with `noexec`, and the service fails with 203/EXEC. With \
-      `imagegen: 0.6.0`, only the preset `network-daemon` keeps that protection.
+      From version 257, systemd mounts a dynamic user's state with `noexec`, and the service fails with 203/EXEC. Only \
+      the preset `network-daemon` keeps that protection.
       """,
     example: "program: {app: {path: /var/lib/app/server}}\nstate: {data: 1GiB}",
     instead: "program: {app: {path: /var/lib/app/server}}\nstate: {data: 1GiB}\nuser: app")

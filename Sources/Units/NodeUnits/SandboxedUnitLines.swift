@@ -11,8 +11,7 @@ extension UnitLines {
     of service: Service, on node: Node, optionalPaths: Set<TargetPath>, reportingTo report: inout Report
   ) {
     let sandbox = Hardening.directives(
-      for: service.sandbox, identity: service.identity, ports: service.ports,
-      compatibility: node.compatibility)
+      for: service.sandbox, identity: service.identity, ports: service.ports)
     report.merge(sandbox.report)
     let paths = WritablePaths(of: service, in: sandbox.value ?? [])
     add(paths.sandbox)
@@ -39,7 +38,7 @@ extension UnitLines {
 
   /// Points `HOME` to the service's first state directory, where programs can keep their caches and settings.
   mutating func addHome(of service: Service, on node: Node) {
-    guard node.compatibility.includes(.homeInState), let directory = service.state.first,
+    guard let directory = service.state.first,
       !service.identity.isRoot, !service.setsHome(in: serviceSection(of: service)),
       !node.accounts.contains(where: { $0.name.value == service.user && $0.home != nil })
     else { return }

@@ -364,9 +364,7 @@ struct ServiceUnit {
     if runsContainers { lines.add("ExecStopPost", ContainerShutdown.command, service.sandbox.preset.origin) }
   }
 
-  private var runsContainers: Bool {
-    Hardening.runsContainers(service.sandbox, under: plan.node.compatibility)
-  }
+  private var runsContainers: Bool { service.sandbox.runsContainers }
 
   // MARK: [Install]
 

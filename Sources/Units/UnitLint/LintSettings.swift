@@ -34,27 +34,8 @@ public struct LintSettings: Sendable {
   /// Whether a word that systemd ignores without a message is an error, as it is in a sandbox that imagegen generates.
   public var refusesIgnoredLines = false
 
-  /// Decides which of the newer errors are only warnings.
-  private var compatibility: Compatibility = .current
-
   /// Makes settings that report everything.
   public init() {}
-
-  /// Makes the settings for what is built of a fleet.
-  public init(compatibility: Compatibility) {
-    self.compatibility = compatibility
-  }
-
-  /// Lowers a finding that its rule used to miss to a warning, unless the fleet has opted in to stricter rules.
-  public func new(
-    _ finding: Diagnostic, if isNew: Bool = true, since change: Compatibility.Change = .stricterLintRules
-  ) -> Diagnostic {
-    var finding: Diagnostic = finding
-    if isNew, !compatibility.includes(change) {
-      finding.severity = min(finding.severity, .warning)
-    }
-    return finding
-  }
 
   /// Whether a rule is switched on.
   public func isReported(_ code: Code) -> Bool {
@@ -70,9 +51,6 @@ public struct LintSettings: Sendable {
 
   func weighed(_ finding: Diagnostic, of rule: Rule?, hint: SettingHint?) -> Diagnostic {
     var finding = finding
-    if let rule, rule.since != nil {
-      finding.severity = min(finding.severity, compatibility.severity(of: rule))
-    }
     if let chosen = severities[finding.code] {
       finding.severity = chosen
       return finding

@@ -84,7 +84,8 @@ def armed(**profile):
     shell("""mkdir -p bin var/lib/imagegen-os && touch var/lib/imagegen-os/shared-keys
         printf '#!/bin/sh\\nexec tar -C %s -c var\\n' "$PWD" >bin/mmdebstrap && chmod +x bin/*""", path)
     imagegen("secrets rack", path)
-    imagegen(f"boot arm n1 --yes --to root --server 192.168.100.1 --kernel {parts}/kernel --modules {parts}/modules", path)
+    for command in "publish n1", "boot arm n1 --yes":
+        imagegen(f"{command} --to root --server 192.168.100.1 --kernel {parts}/kernel --modules {parts}/modules", path)
     shell("bsdtar -xf root/store/sha256/*/*/install.cpio", path)
     return path
 

@@ -37,12 +37,12 @@ import Testing
     #expect(loaded.report == ["PR031 a fleet cannot use itself"])
   }
 
-  @Test(arguments: [("0.6.0", true), ("0.5.99", true), ("0.6.1", false), ("0.10.0", false), ("1.0.0", false)])
+  @Test(arguments: [("0.7.0", true), ("0.1.0", true), ("0.7.1", false), ("0.10.0", false), ("1.0.0", false)])
   func `a fleet is refused if it or the one it uses requires a later version`(_ lowest: String, _ fits: Bool)
     throws
   {
-    let required = Self.fleet.replacing("schema: 1", with: "schema: 1, imagegen: \(lowest)")
-    let finding = "PR047 the fleet requires imagegen \(lowest) or later, but this is 0.6.0"
+    let required = Self.fleet.replacing("imagegen: 0.6.0", with: "imagegen: \(lowest)")
+    let finding = "PR047 the fleet requires imagegen \(lowest) or later, but this is 0.7.0"
     // What a later version may know is reported only to readers of that version.
     let unknown = fits ? "" : "later: 1\n"
     let own = try load(["own/fleet.yaml": required + unknown, "own/nodes/a.yaml": Self.node])

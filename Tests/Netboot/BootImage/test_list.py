@@ -27,7 +27,9 @@ class Listing(GuestCase):
         super().setUp()
         self.write("profiles/rack/fleet.yaml", FLEET)
         self.write("profiles/rack/nodes/n1.yaml", NODE)
-        self.imagegen("arm", "n1", "--yes", "--kernel", max(pathlib.Path("/boot").glob("vmlinuz-*")))
+        kernel = max(pathlib.Path("/boot").glob("vmlinuz-*"))
+        subprocess.run([PROGRAM, "publish", "n1", "--to", "pxe", "--kernel", kernel], cwd=self.path, capture_output=True, check=True)
+        self.imagegen("arm", "n1", "--yes", "--kernel", kernel)
 
     def imagegen(self, *words):
         done = subprocess.run([PROGRAM, "boot", *words, "--to", "pxe"], cwd=self.path, capture_output=True, text=True, check=False)

@@ -44,7 +44,7 @@ import Testing
     let files = try files()
     #expect(
       files.filter { !SharedServices.contains($0) }.map(\.path.description).sorted()
-        == ["configuration", "disko", "hardware", "network", "services"].map {
+        == ["configuration", "disko", "hardware", "modules", "network", "services"].map {
           "flake/nodes/node01/\($0).nix"
         })
     for file in files {
@@ -96,10 +96,11 @@ import Testing
         "plasmacloud/flaredb.toml".source = "STORE-2";
         "imagegen/opt/flaredb/cluster.env".source = "STORE-3";
       };
-      self.packages.x86_64-linux = { chainfire-server = "STORE-c"; imagegen-install = "STORE-i"; };
+      self.packages.x86_64-linux.imagegen-install = "STORE-i";
+      self.lib.packageWith = _: _: name: { chainfire-server = "STORE-c"; }.${name};
       inputs.plasmacloud.legacyPackages.x86_64-linux.flaredb-server = "STORE-f";
     in
-    import ./services.nix { inherit config self inputs; lib.mkOrder = _: list: list; }
+    import ./services.nix { inherit config self inputs; pkgs = { }; lib.mkOrder = _: list: list; }
     """
 
   private let expectedServices = #"""
@@ -163,10 +164,10 @@ import Testing
     try writeServices(files(node, units: [unit]), with: tool)
     let probe = """
       let
-        self.packages.x86_64-linux.chainfire-server = "C";
+        self.lib.packageWith = _: _: _: "C";
         inputs.plasmacloud.packages.x86_64-linux.flaredb-server = "F";
         config.environment.etc = { };
-        systemd = (import ./services.nix { inherit config self inputs; lib.mkOrder = _: list: list; }).systemd;
+        systemd = (import ./services.nix { inherit config self inputs; pkgs = { }; lib.mkOrder = _: list: list; }).systemd;
       in
       [ systemd.targets (systemd.services."chainfire@" ? wantedBy) ]
       """

@@ -75,6 +75,7 @@ import Testing
         "extra-files/etc/nixos/secrets/node02.key 0600 secret node02/node02.key",
         "files/etc/hosts 0644 configuration bytes",
         "files/etc/modules-load.d/imagegen.conf 0644 configuration bytes",
+        "files/etc/needrestart/conf.d/imagegen.conf 0644 configuration bytes",
         "files/etc/sysctl.d/60-imagegen.conf 0644 configuration bytes",
         "files/etc/sysusers.d/imagegen.conf 0644 configuration bytes",
         "files/etc/tmpfiles.d/imagegen.conf 0644 configuration bytes",
@@ -203,6 +204,6 @@ import Testing
     node.sysctl = [("kernel.x", fixture.sourced("1\nkernel.y = 2"))]
     let checked = NodeFiles.artifacts(for: node)
     #expect(checked.report.diagnostics.map(\.code.description) == ["PR097", "PR097", "PR094"])
-    #expect(checked.value?.isEmpty == true)
+    #expect(checked.value?.map(\.path.description) == ["files/etc/needrestart/conf.d/imagegen.conf"])
   }
 }

@@ -24,6 +24,8 @@ struct KeyFleet {
     if let value = Self.values[name], let last = lines.popLast() {
       lines.append(last.prefix { $0 != ":" } + ": " + value)
     }
+    // A plain list may not drop an inherited service.
+    if name == "services" { lines = ["services=: [store]"] }
     if name == "secrets.NAME.names" { lines = ["secrets:", "  site:"] + lines.suffix(1) }
     // The context has the layout.
     if key.path[0] == "disk", name != "disk.layout" { lines.removeAll { $0 == "  layout: lvm" } }
@@ -351,7 +353,6 @@ struct KeyFleet {
   private static let values: [String: String] = [
     "groups": "{store: {voters: [node02, node01, node03]}}",
     "groups.NAME.voters": "[node02, node01, node03]",
-    "services": "[store]",
     "disk.size": "500GiB", "disk.generations": "3", "disk.generation-size": "32MiB",
     "disk.disks.NAME.luks.more-secrets": "[admin]", "target": "{systemd: 250}",
     "disk.layout": "single-ext4", "disk.partitions.NAME.type": "bios-boot", "mode": "join",

@@ -1,19 +1,21 @@
-"""The `imagegen` key in the examples and the manual, and the note for a fleet without it."""
+"""The `imagegen` key, which names only the oldest program that may read a fleet."""
 
 import re
 import shutil
 
 from project import ROOT, ProjectCase, shell
 
+# These files list the digests of the profiles, or are signed with them.
+DIGESTS = "manifest.json SHA256SUMS *.tar manifest.sig fleet.json report RUNBOOK.md .generations"
 
-class Versions(ProjectCase):
-    def test_every_fleet_in_the_examples_and_the_manual_names_the_current_version(self):
-        version = self.type("imagegen --version").split()[1]
+
+class Examples(ProjectCase):
+    def test_every_fleet_in_the_examples_and_the_manual_keeps_out_programs_that_have_other_defaults(self):
         paths = [*ROOT.glob("profiles/**/fleet.yaml"), *ROOT.glob("docs/**/*.md"), ROOT / "README.md"]
         fleets = [(path, fleet) for path in paths
                   for fleet in re.findall(r"(?m)\bfleet: \{.*|^fleet:\n(?: .*\n)+", path.read_text())]
         self.assertGreater(len(fleets), 50)
-        self.assertEqual([found for found in fleets if f"imagegen: {version}" not in found[1]], [])
+        self.assertEqual([found for found in fleets if not re.search(r"imagegen: 0\.[67]\.0", found[1])], [])
 
     def test_no_example_drops_an_item_or_leaves_a_port_open_unnoticed(self):
         shutil.copytree(ROOT / "profiles", self.path / "examples")
@@ -22,17 +24,80 @@ class Versions(ProjectCase):
             service.write_text(re.sub(r"(nix: [^,]*, )?payload: [^,]*, sha256: [^,}]*", "path: /usr/bin/true", service.read_text()))
         self.type("git init -q; git add -A; git -c user.name=operator -c user.email=operator@my.example commit -qm Examples")
         for fleet in self.path.glob("examples/**/fleet.yaml"):
-            self.assertNotRegex(self.type(f"imagegen check --profiles {fleet.parent}"), "FL112|FL114|PR147|PR148")
+            self.assertNotRegex(self.type(f"imagegen check --profiles {fleet.parent}"), "FL112|FL114|PR147")
 
-    def test_only_check_tells_a_fleet_without_the_key_and_its_help_works(self):
-        output = self.type("imagegen check")
-        self.assertEqual(output.count("note[PR148]"), 1)
-        for command in "build --all", "lint --node node01", "deploy shop --offline":
-            self.assertNotIn("PR148", shell(f"imagegen {command}", self.path).stdout)
-        self.assertIn("RO130", self.type(self.offered(output, "explain fleet")))
-        self.edit("fleet.yaml", "name: shop", "name: shop, " + re.search("add `(imagegen: .*?)` to `fleet`;", output)[1])
-        self.assertNotIn("PR148", self.type("imagegen check"))
 
-    def test_a_fleet_that_names_an_earlier_version_gets_no_note(self):
-        self.edit("fleet.yaml", "name: shop", "name: shop, imagegen: 0.1.0")
-        self.assertNotIn("PR148", self.type("imagegen check"))
+class Debian(ProjectCase):
+    fleet = "profiles/unibus"
+
+    def test_a_fleet_with_an_older_version_or_none_gets_the_same_files_and_findings(self):
+        self.type("imagegen secrets")
+        path = self.profiles / "fleet.yaml"
+        text = path.read_text()
+        findings = self.type("imagegen check --format json | grep -E '\"(code|severity)\"' || true; imagegen build --all -q --out first")
+        for other in text.replace("imagegen: 0.6.0", "imagegen: 0.1.0"), re.sub(r"(, )?imagegen: 0.6.0", "", text):
+            self.assertNotEqual(other, text)
+            path.write_text(other)
+            said = self.type("imagegen check --format json | grep -E '\"(code|severity)\"' || true; imagegen build --all -q --out other")
+            self.assertEqual(said, findings)
+            self.type("diff -r first other " + " ".join(f"-x '{name}'" for name in DIGESTS.split()))
+
+
+class NixOS(Debian):
+    fleet = "profiles/plasmacloud"
+
+
+class NewErrors(ProjectCase):
+    """A fleet without the key meets errors that were warnings, and can still be looked after."""
+
+    BACKUP = ("service: backup\nfiles: {script: {path: /etc/backup.sh, builtin: backup}}\nenvironment: {STOP: agent.service}\n"
+              "tasks: {back: {when: restore, script: 'true'}}\n")
+    AGENT = ("service: agent\nprogram: {sleep: {path: /usr/bin/sleep}}\ncommand: [{program: sleep}, infinity]\nuser: root\n"
+             "state: {data: 1MiB}\nsandbox: {preset: container-host}\n")
+    # What each error adds to the service app, or to other files.
+    MISTAKES = (
+        ("PR102", {"services/app.yaml": "environment: {PASSWORD: {secret: token}}"}),
+        ("FL041", {"services/app.yaml": "environment: {URLS: 'http://a.example/ http://me:hunter2hunter2@b.example/'}"}),
+        ("PR144", {"services/app.yaml": "instances: [a, b]\nstate: {data: 1MiB}\nenvironment: {DATA: {state: data}}"}),
+        ("PR170", {"services/app.yaml": "sandbox: {except: {PrivateTmp: {value: no, reason: shares /tmp}}}"}),
+        ("SY013", {"services/app.yaml": "unit: {Service: {MemoryMax: 150%}}"}),
+        ("PR147", {"fleet.yaml": "  packages: [curl]", "nodes/node01.yaml": "packages: [wget]"}),
+        ("PR173", {"services/tick.yaml": "service: tick\nexisting-unit: tick.timer\nenvironment: {LANG: C}",
+                   "nodes/node01.yaml": "services+: [tick]"}),
+        ("PR150", {"services/copy.yaml": 'service: copy\nfiles: {script: {path: /etc/b.sh, text: "#!/bin/bash\\n# backup.sh save [--anew] | restore\\n"}}',
+                   "nodes/node01.yaml": "services+: [copy]"}),
+        ("PR153", {"services/backup.yaml": BACKUP, "services/agent.yaml": AGENT, "nodes/node01.yaml": "services+: [agent, backup]"}),
+    )
+    COMMANDS = ("status shop", "logs shop", "history shop", "ssh node01 true", "run node01 app.say", "restart app shop --dry-run",
+                "rollback shop --dry-run", "deploy shop --secrets-only --dry-run", "secrets shop", "secrets shop --check",
+                "secrets show token", "secrets restore token --dry-run", "secrets recover token --dry-run")
+
+    def outcomes(self):
+        """The status and the codes of the errors of each emergency command. No node answers."""
+        results = {command: shell(f"imagegen {command}", self.path) for command in self.COMMANDS}
+        return {command: (result.returncode, set(re.findall(r"error\[(\w+)\]", result.stdout))) for command, result in results.items()}
+
+    def test_no_emergency_command_is_blocked_and_nothing_is_built(self):
+        self.edit("fleet.yaml", ", imagegen: 0.6.0", "")
+        self.type("imagegen secrets shop; cp -a profiles whole")
+        expected = self.outcomes()
+        for code, additions in self.MISTAKES:
+            with self.subTest(code):
+                self.type("rm -rf profiles out; cp -a whole profiles")
+                for name, text in additions.items():
+                    with (self.profiles / name).open("a") as file:
+                        file.write(text + "\n")
+                self.assertRegex(self.type("imagegen build shop", 1), rf"(?s)error\[{code}\].*?help: ")
+                self.assertEqual(self.outcomes(), expected)
+                self.assertFalse((self.path / "out/shop").exists())
+
+
+class FormerSpellings(ProjectCase):
+    def test_each_is_a_usage_error_that_changes_nothing(self):
+        lines = [f"deploy shop {words}" for words in ("--install", "--upgrade", "--restart app", "--remove node01", "--rollback",
+                                                      "--restore-secret token", "--recover-secret token", "--start-anew", "--kexec a")]
+        lines += [f"publish node01 --to pxe {words}" for words in ("--arm", "--disarm", "--installed", "--list", "--collect",
+                                                                   "--rollback", "--retire", "--reports log", "--yes")]
+        for line in lines:
+            self.assertIn("no option", self.type(f"imagegen {line}", 2), line)
+        self.assertEqual([path.name for path in self.path.iterdir()], ["profiles"])

@@ -29,6 +29,7 @@ import Testing
       units.keys.filter { $0.hasSuffix(".service") }.sorted() == [
         "chainfire-cluster-join.service", "chainfire.service", "cluster-health-check.service",
         "flaredb-cluster-join.service", "flaredb.service", "iam-initial-setup.service", "iam.service",
+        "imagegen-mounts@.service",
       ])
     let required: [(String, [String])] = [
       ("chainfire.service", []), ("chainfire-cluster-join.service", ["chainfire.service"]),
@@ -56,7 +57,7 @@ import Testing
     ] {
       let (unit, target) = (try #require(units[name + ".service"]), name + "-dependants.target")
       #expect(values("Wants", units[target]) == dependants)
-      #expect(values("Wants", unit).isEmpty)
+      #expect(values("Wants", unit).allSatisfy { $0.hasPrefix("imagegen-mounts@") })
       for key in ["Wants", "After"] { #expect(unit.values(key, in: "Unit").contains(target)) }
     }
   }
@@ -138,7 +139,7 @@ import Testing
     #expect(
       units.keys.sorted() == [
         "chainfire-dependants.target", "chainfire.service", "flaredb-dependants.target", "flaredb.service",
-        "iam.service",
+        "iam.service", "imagegen-mounts@.service",
       ])
     #expect(values("Requires", units["flaredb.service"]) == ["chainfire.service"])
   }
@@ -149,7 +150,7 @@ import Testing
     var services = try fixture.core()
     services[0].dependencies = [try fixture.needs("iam", .requires, .joined)]
     services[1].join = nil
-    #expect(try units(try fixture.node(services)).keys.count { $0.hasSuffix(".service") } == 6)
+    #expect(try units(try fixture.node(services)).keys.count { $0.hasSuffix(".service") } == 7)
   }
 
   @Test func absurdTimesDoNotOverflow() throws {

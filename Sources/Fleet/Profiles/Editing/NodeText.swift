@@ -148,10 +148,9 @@ extension ProfileSet {
     let names: Set<Name> = Set(texts.map { $0.text.name })
     let home: ProfileFolder = folders[0]
     nodes.removeAll { names.contains($0.name) }
-    let compatibility = compatibility
     nodes += texts.map {
       NodeFile(
-        name: $0.text.name, folder: home, source: $0.source, compatibility: compatibility,
+        name: $0.text.name, folder: home, source: $0.source,
         unsaved: $0.text.bytes)
     }
     nodes.sort { $0.name < $1.name }

@@ -9,8 +9,6 @@ internal import YAMLSources
 struct Composition {
   /// Words that were to be taken away and were not there.
   private(set) var report = Report()
-  /// Changes whose result was another one in early versions.
-  private(set) var changedMeanings = Report()
   /// Inherited items that a plain list replaced, and that no later layer has restored or given up.
   private(set) var droppedItems: [DroppedItem] = []
   /// The default of `outputs`, which depends on the node's system.
@@ -81,9 +79,6 @@ struct Composition {
         value = apply(listOperator, change.value, to: former ?? standardList(of: field, at: change.keySpan))
       } else {
         value = merge(former, change.value, as: type)
-      }
-      if let field, let found = EarlierComposition.difference(change, of: field, from: former, to: value) {
-        changedMeanings.add(found)
       }
       if field?.needsExplicitReplacement == true { trackDroppedItems(after: change, from: former, to: value) }
       let entry = YAMLEntry(key: key, keySpan: change.keySpan, value: value)

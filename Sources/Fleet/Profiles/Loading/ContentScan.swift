@@ -7,14 +7,13 @@ enum ContentScan {
   private static let commandHelp: String =
     "pass {secret: NAME}, the path of a file, to an option that reads one: every user on the node can read command lines"
 
-  static func report(on tree: YAMLNode, compatibility: Compatibility) -> Report {
-    var scan = Scan(compatibility: compatibility)
+  static func report(on tree: YAMLNode) -> Report {
+    var scan = Scan()
     scan.visit(tree, key: "", isCommand: false)
     return scan.report
   }
 
   private struct Scan {
-    let compatibility: Compatibility
     var report = Report()
     /// Whether the node that is visited is among the variables of a service or a task.
     var inVariables = false
@@ -96,8 +95,7 @@ enum ContentScan {
         isCommand ? ContentRules.secretInCommand : ContentRules.secretInProfile,
         "\(key.isEmpty ? "this" : key) contains a URL with a password in plain text", at: span,
         help: isCommand
-          ? ContentScan.commandHelp : ContentScan.help(on: key, isVariable: inVariables, isURL: true),
-        severity: compatibility.includes(.passwordsInAllURLs) ? .error : .warning)
+          ? ContentScan.commandHelp : ContentScan.help(on: key, isVariable: inVariables, isURL: true))
       finding.stopsOnlyReleases = true
       report.add(finding)
     }

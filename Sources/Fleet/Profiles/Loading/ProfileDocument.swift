@@ -19,12 +19,10 @@ struct ProfileDocument {
 
   /// Reads a file, parses it and holds it against its schema; a file is named like what it declares.
   static func read(
-    _ path: String, kind: DocumentKind, name: Name?, source: SourceID, reading: ProfileReading,
-    compatibility: Compatibility
+    _ path: String, kind: DocumentKind, name: Name?, source: SourceID, reading: ProfileReading
   ) -> ProfileDocument {
     var document = read(
-      path, unsaved: nil, kind: kind, name: name, source: source, reading: reading,
-      compatibility: compatibility)
+      path, unsaved: nil, kind: kind, name: name, source: source, reading: reading)
     guard reading == .salvaging, document.report.hasErrors else { return document }
     let directory: Substring = WorkingFolder().absolute(path).split(separator: "/").dropLast().last ?? ""
     document.salvage(
@@ -36,13 +34,12 @@ struct ProfileDocument {
 
   private static func read(
     _ path: String, unsaved: [UInt8]?, kind: DocumentKind, name: Name?, source: SourceID,
-    reading: ProfileReading,
-    compatibility: Compatibility
+    reading: ProfileReading
   ) -> ProfileDocument {
     do throws(HostError) {
       let bytes: [UInt8] =
         if let unsaved { unsaved } else { try HostFile.read(path, limit: ProfileLimits.fileBytes) }
-      var document = parse(bytes, kind: kind, source: source, reading: reading, compatibility: compatibility)
+      var document = parse(bytes, kind: kind, source: source, reading: reading)
       document.digest = SHA256.digest(of: bytes)
       if let tree = document.tree, let name { document.take(nameReport(tree, kind: kind, file: name)) }
       return document
@@ -61,11 +58,8 @@ struct ProfileDocument {
   }
 
   /// Parses a file's bytes and holds them against the schema of its kind.
-  ///
-  /// A fleet's file names its own version, so `compatibility` applies only to the other kinds.
   static func parse(
-    _ bytes: [UInt8], kind: DocumentKind, source: SourceID, reading: ProfileReading = .strict,
-    compatibility: Compatibility = .unversioned
+    _ bytes: [UInt8], kind: DocumentKind, source: SourceID, reading: ProfileReading = .strict
   ) -> ProfileDocument {
     let parsed = YAMLDocument.parse(bytes, source: source)
     var document = ProfileDocument(
@@ -87,7 +81,7 @@ struct ProfileDocument {
     if !kind.isComposed, hasName { validation.report.merge(Completeness.report(on: tree, as: kind.schema)) }
     let content = reading.weigh(
       ContentScan.report(
-        on: tree, compatibility: kind == .fleet ? Compatibility(fleetDocument: tree) : compatibility))
+        on: tree))
     // A placeholder says it all: of course it is no address.
     let placeholders = content.diagnostics.filter { $0.code == ContentRules.placeholder.code }
     let said = Set((placeholders + document.report.diagnostics).compactMap(\.span))
@@ -143,11 +137,9 @@ extension ProfileDocument {
   static func read(_ file: ProfileSet.NodeFile) -> ProfileDocument {
     file.unsaved == nil
       ? read(
-        file.path, kind: .node, name: file.name, source: file.source, reading: file.reading,
-        compatibility: file.compatibility)
+        file.path, kind: .node, name: file.name, source: file.source, reading: file.reading)
       : read(
         file.path, unsaved: file.unsaved, kind: .node, name: file.name, source: file.source,
-        reading: file.reading,
-        compatibility: file.compatibility)
+        reading: file.reading)
   }
 }

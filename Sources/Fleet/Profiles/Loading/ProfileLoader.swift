@@ -18,7 +18,6 @@ public struct ProfileLoader {
   private let reading: ProfileReading
   private var damage: [Damage] = []
   private var usesBase: Bool = false
-  private var compatibility: Compatibility = .unversioned
 
   /// Reads `fleet.yaml`, services and roles of `folder`, and of the fleet it uses; lists nodes.
   ///
@@ -77,7 +76,6 @@ public struct ProfileLoader {
   /// The fleet, put over the one it uses. Without one there is still what `key+` adds to and null
   /// unsets: nothing.
   private mutating func compose(_ tree: YAMLNode, in own: ProfileFolder) -> YAMLNode {
-    compatibility = Compatibility(fleetDocument: tree)
     var base: YAMLNode?
     if let used = baseFolder(of: tree, in: own) {
       folders.append(used.folder)
@@ -87,9 +85,6 @@ public struct ProfileLoader {
         refuse(
           ProfileRules.exclusiveKeys, "a fleet used by another fleet cannot use a third one", at: nested.span,
           related: [Label("it is used here", at: used.span)], help: "use that fleet directly")
-      }
-      if tree[FleetKeys.fleet]?[written: FleetIdentityKeys.imagegen] == nil, let base {
-        compatibility = Compatibility(fleetDocument: base)
       }
       checkNames(in: used.folder)
       loadFolders(used.folder)
@@ -233,7 +228,7 @@ public struct ProfileLoader {
     let source = registry.register(path)
     if kind == .node {
       nodes[name] = ProfileSet.NodeFile(
-        name: name, folder: folder, source: source, reading: reading, compatibility: compatibility)
+        name: name, folder: folder, source: source, reading: reading)
       return
     }
     let document = read(file, in: folder, kind: kind, name: name, source: source)
@@ -275,8 +270,7 @@ public struct ProfileLoader {
     _ file: String, in folder: ProfileFolder, kind: DocumentKind, name: Name?, source: SourceID
   ) -> ProfileDocument {
     let document = ProfileDocument.read(
-      folder.path + "/" + file, kind: kind, name: name, source: source, reading: reading,
-      compatibility: compatibility)
+      folder.path + "/" + file, kind: kind, name: name, source: source, reading: reading)
     report.merge(document.report)
     if let digest = document.digest {
       digests.append(ProfileSet.InputDigest(path: folder.prefix + file, digest: digest, source: source))

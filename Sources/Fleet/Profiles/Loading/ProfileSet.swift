@@ -16,7 +16,6 @@ public struct ProfileSet: Sendable {
     /// Its place in the registry.
     public let source: SourceID
     var reading: ProfileReading = .strict
-    var compatibility: Compatibility = .unversioned
     /// A text that takes the place of the file.
     var unsaved: [UInt8]?
 
@@ -105,8 +104,6 @@ public struct ProfileSet: Sendable {
         }
     }.sorted()
   }
-
-  var compatibility: Compatibility { .init(fleetDocument: fleet) }
 
   /// Where a file is that findings show by that name: relative to the fleet's folder, and as it is opened.
   /// `nil` for files of neither folder.

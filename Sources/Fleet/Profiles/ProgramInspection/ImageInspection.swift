@@ -8,8 +8,6 @@ internal import YAMLSources
 /// Finds the step that gets a container's image. Nothing is built or fetched here.
 struct ImageInspection {
   let reader: SourceReader
-  /// The fleet's `imagegen`.
-  let compatibility: Compatibility
 
   func step(of node: YAMLNode) throws(Diagnostic) -> BuildStep? {
     reader.noteBuildStep()
@@ -76,7 +74,6 @@ struct ImageInspection {
       getting: .dockerfile(name, context: context.shipped), written, directory: context.path,
       inputs: context.shipped.digest)
     step.scope = BuildStep.Scope(source: context.path, excluded: excluded.map(\.value))
-    step.datesFiles = compatibility.includes(.datedImageFiles)
     let subject: String = "the context of \(name)"
     let filter: ContextFilter
     do throws(ShippingFlaw) { filter = try ContextFilter(of: context, dockerfile: name) } catch {
@@ -86,7 +83,7 @@ struct ImageInspection {
     let seen: [ScannedFile] = context.files.filter { filter.admits($0.file.name) }
     reader.admit(
       OutgoingFiles(kind: .context(context), files: seen, subject: subject, span: written.span),
-      as: [name, context.path] + excluded.map(\.value), compatibility: compatibility)
+      as: [name, context.path] + excluded.map(\.value))
     return step
   }
 

@@ -7,15 +7,13 @@ internal import YAMLSources
 /// Gives the programs and files of a service what their `source` names.
 struct SourceInspection {
   let reader: SourceReader
-  /// The fleet's `imagegen`.
-  let compatibility: Compatibility
 
   /// The `path` of an entry of `files` that is a directory, which may end in a slash.
   private static let directoryPath: ParsedGrammar<TargetPath> = Grammar.fileOrDirectoryPath.parsed {
     TargetPath(PathText.normalizedDirectory($0))
   }
 
-  private var steps: StepInspection { StepInspection(reader: reader, compatibility: compatibility) }
+  private var steps: StepInspection { StepInspection(reader: reader) }
 
   func inspect(_ template: ServiceTemplate) -> ServiceTemplate {
     var template = template
@@ -45,7 +43,7 @@ struct SourceInspection {
     }
     if var container = template.fixed.container, let node = template.tree[ServiceKeys.container] {
       do throws(Diagnostic) {
-        container.step = try ImageInspection(reader: reader, compatibility: compatibility).step(of: node)
+        container.step = try ImageInspection(reader: reader).step(of: node)
       } catch {
         reader.add(error)
       }

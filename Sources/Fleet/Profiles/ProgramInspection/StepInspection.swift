@@ -7,8 +7,6 @@ internal import YAMLSources
 /// Finds the build step of a program or a directory. Nothing runs here.
 struct StepInspection {
   let reader: SourceReader
-  /// The fleet's `imagegen`.
-  let compatibility: Compatibility
 
   /// `nil` without `build`.
   func step(of node: YAMLNode, _ written: Sourced<String>, _ source: SourceFiles) -> BuildStep? {
@@ -57,10 +55,9 @@ struct StepInspection {
     reader.add(
       Diagnostic(
         ShippingRules.failedBuild,
-        "\(step.subject) overlaps \(place.title), and a build step replaces its output",
+        "\(step.subject) overlaps \(place), and a build step replaces its output",
         at: step.output.span,
-        help: "let the command write to a place of its own, such as dist, and set `output` to that",
-        severity: place.isHarmless && !compatibility.includes(.separateBuildOutputs) ? .warning : nil))
+        help: "let the command write to a place of its own, such as dist, and set `output` to that"))
   }
 
   private func warn(ofUntracked names: [String], _ step: BuildStep, _ source: Sourced<String>) {

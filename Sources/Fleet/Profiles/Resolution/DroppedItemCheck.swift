@@ -18,13 +18,12 @@ struct DroppedItem: Hashable, Sendable {
 /// Reports the services, packages and ssh keys that nodes lose because a list replaces an inherited one.
 struct DroppedItemCheck {
   static let rule: Rule = .init(
-    "PR147", "inherited-item-dropped", since: "0.5.0", stopsOnlyReleases: true,
+    "PR147", "inherited-item-dropped", stopsOnlyReleases: true,
     finds:
       "A list of `services`, `packages` or `authorized-keys` that replaces an inherited list, so that a node loses an item.",
     why: """
       A plain list replaces those of the defaults and of earlier roles, so the next rollout stops the services that \
-      it leaves out. It is a warning unless fleet.yaml says `imagegen: 0.5.0` or later. An ssh key gets only a note, \
-      as a node often admits fewer people on purpose.
+      it leaves out. An ssh key gets only a note, as a node often admits fewer people on purpose.
       """,
     example: "services: [exporter]  # in the second role of a node",
     instead: "services+: [exporter]  # or services=: to replace the list on purpose")
@@ -47,7 +46,7 @@ struct DroppedItemCheck {
     }
   }
 
-  func report(compatibility: Compatibility) -> Report {
+  var report: Report {
     var report = Report()
     // The fleet's page lists the findings in this order, and must have the same bytes in each build.
     let losses = nodesByLoss.sorted { left, right in
@@ -65,7 +64,7 @@ struct DroppedItemCheck {
           "\(list.key) replaces the inherited list, and so drops \(names) from \(nodes.abridged())",
           at: list.keySpan, related: items.map { Label("\($0.shortName) is listed here", at: $0.origin) },
           help: "\(keep) that list, or write `\(list.key)=:` to replace it on purpose",
-          severity: items[0].isSSHKey ? .note : compatibility.severity(of: Self.rule)))
+          severity: items[0].isSSHKey ? .note : nil))
     }
     return report
   }

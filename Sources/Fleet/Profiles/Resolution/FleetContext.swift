@@ -73,12 +73,12 @@ public struct FleetContext: Sendable {
     self.fleet = fleet
     self.profiles = profiles
     self.sources = sources
-    outputs = BuiltOutputs(sources, compatibility: fleet.compatibility)
+    outputs = BuiltOutputs(sources)
     self.templates = templates
     unitNames = templates.mapValues(\.fixed.unit)
     secureOnLoopback = Set(templates.filter(\.value.isSecureOnLoopback).keys)
     let used = templates.filter { runners[$0.key]?.isEmpty == false }
-    possibleDataStores = Set(used.values.flatMap { $0.fixed.possibleDataStores(under: fleet.compatibility) })
+    possibleDataStores = Set(used.values.flatMap(\.fixed.possibleDataStores))
     backupService = used.filter { $0.value.fixed.isFilesOnly && $0.value.hasRestoreTask }.keys.min()
     self.ports = ports
     self.places = places

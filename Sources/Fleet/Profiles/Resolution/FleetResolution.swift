@@ -94,7 +94,7 @@ public struct FleetResolution {
       findUnusedServices(Set(runners.keys).union(fleet.groups.values.map(\.service.value)))
       report.merge(effects.report)
     }
-    report.merge(profiles.reading.weigh(droppedItems.report(compatibility: fleet.compatibility)))
+    report.merge(profiles.reading.weigh(droppedItems.report))
     if !fleet.hasOwnFlake, profiles.fleet[FleetKeys.release]?[written: ReleaseKeys.from] != nil {
       let git = GitRelease(
         sources: sources, profilePaths: profiles.filePaths, isValidVersion: Grammar.fileName.accepts)
@@ -135,7 +135,7 @@ public struct FleetResolution {
       // A payload that is missing here says nothing about a node that runs.
       if resolution.profiles.reading != .salvaging { resolution.report.merge(checked.report) }
       guard !decoder.report.hasErrors else { return template }
-      return SourceInspection(reader: resolution.sources, compatibility: resolution.profiles.compatibility)
+      return SourceInspection(reader: resolution.sources)
         .inspect(checked.value ?? template)
     }
   }
@@ -359,9 +359,6 @@ enum NodeTemplates {
     var composition = Composition()
     let tree = overrides.reduce(declared.tree) { composition.merge($0, $1, as: ServiceKeys.document) }
     var report = composition.report
-    if !context.fleet.compatibility.includes(.acceptedMergeRules) {
-      report.merge(composition.changedMeanings)
-    }
     report.merge(Completeness.report(on: tree, as: ServiceKeys.document))
     var decoder = ServiceDecoder(tree, folder: declared.folder)
     let decoded = decoder.decode()
@@ -369,7 +366,7 @@ enum NodeTemplates {
     guard let decoded, !report.hasErrors else { return Checked(nil, report) }
     let inspected = PayloadInspection.inspect(decoded)
     report.merge(inspected.report)
-    let sources = SourceInspection(reader: context.sources, compatibility: context.fleet.compatibility)
+    let sources = SourceInspection(reader: context.sources)
     var template = inspected.value.map(sources.inspect)
     template?.droppedItems = composition.droppedItems
     return Checked(template, report)

@@ -186,9 +186,7 @@ keep_inconsistent_snapshot() {
 
 keep_incomplete_snapshot() {
   keep_partial_snapshot partial,consistent
-  local message="snapshot ${new::8} is only partial: it has the other data, but lacks ${omitted[*]}"
-  [[ $(cluster_fact .failsIfIncomplete) != true ]] || fail "$message"
-  echo "warning: $message" >&2
+  fail "snapshot ${new::8} is only partial: it has the other data, but lacks ${omitted[*]}"
 }
 
 is_saved() { grep -qxF -e "full $1" -e "empty $1" <<<"$saved"; }

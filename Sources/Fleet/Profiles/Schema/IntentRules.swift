@@ -4,7 +4,7 @@ internal import Diagnostics
 enum IntentRules {
   /// All of them, in order of code.
   static let all: [Rule] = [
-    idleKey, deferredKey, pathAsSecret, referenceInText, listOnOneLine, changedMeaning, taskAsRoot,
+    idleKey, deferredKey, pathAsSecret, referenceInText, listOnOneLine, taskAsRoot,
     stateOfInstances, unkeptDatabase, lenientProbe, DroppedItemCheck.rule, unfollowedRedirect,
     copiedBackupScript, runningDatabase, backupAgainstMajority, backupBesideContainers, ReloadCheck.rule,
     ProcessSettingCheck.rule,
@@ -29,12 +29,11 @@ enum IntentRules {
     instead: "kernel: {modules: [overlay]}  # and `modprobe overlay` on the node after the deploy",
     ignoreWhen: "The node has booted, or was installed, since the key changed.")
   static let pathAsSecret = Rule(
-    "PR102", "path-as-secret", since: "0.2.0", stopsOnlyReleases: true,
+    "PR102", "path-as-secret", stopsOnlyReleases: true,
     finds: "The path of a secret's file in a variable, key or option that is named like the secret itself.",
     why: """
       The program takes the path for its password, and anyone can guess that. If the program does expect a path \
-      there, write {secret: NAME, as-path: true}. It is a warning unless fleet.yaml says `imagegen: 0.2.0` or later, \
-      or 0.4.0 for a marker of `fill`.
+      there, write {secret: NAME, as-path: true}.
       """,
     example: "environment: {POSTGRES_PASSWORD: {secret: password}}",
     instead: "environment: {POSTGRES_PASSWORD: {secret-value: password}}")
@@ -70,18 +69,6 @@ enum IntentRules {
     why: "The file gets all nodes on one line, with spaces between them.",
     example: "files: {pool: {text: {each: db, port: sql, as: \"server {address}:{port}\"}}}",
     instead: "files: {pool: {text: {each: db, port: sql, as: \"server {address}:{port}\", join: \"\\n\"}}}")
-  static let changedMeaning = Rule(
-    "PR105", "changed-meaning", .warning,
-    finds: """
-      An override or a reference to which early versions of imagegen gave another meaning, in a fleet without \
-      `fleet.imagegen`.
-      """,
-    why: "The node may get what the profile was written to remove, such as a key of a configuration file.",
-    example: "override: {app: {files: {config: {toml: {level: warn}}}}}",
-    instead: "override: {app: {files: {config: {toml=: {level: warn}}}}}  # or toml+ to keep the other keys",
-    ignoreWhen:
-      "Today's meaning is the one you want. Add `imagegen: \(ToolVersion.number)` to `fleet` in fleet.yaml to say so."
-  )
   static let taskAsRoot = Rule(
     "PR143", "task-runs-as-root", .warning,
     finds: "A task without `run-as` in a service that has `state` and no `user`.",
@@ -94,11 +81,11 @@ enum IntentRules {
       "state: {data: 1GiB}\ntasks: {migrate: {when: before-rollout, run-as: service, script: ./migrate}}",
     ignoreWhen: "The task needs root. Say so with `run-as: root`.")
   static let stateOfInstances: Rule = Rule(
-    "PR144", "state-of-instances", since: "0.4.0", stopsOnlyReleases: true,
+    "PR144", "state-of-instances", stopsOnlyReleases: true,
     finds: "A `state` reference in the command, a variable or a file of a service with `instances`.",
     why: """
       The program gets the directory above those of the instances, and cannot write there. A task may name that directory \
-      in its own `environment`. It is a warning unless fleet.yaml says `imagegen: 0.4.0` or later.
+      in its own `environment`.
       """,
     example: "instances: [a, b]\ncommand: [{program: worker}, {state: data}]",
     instead: "instances: [a, b]\ncommand: [{program: worker}, {env: STATE_DIRECTORY}]")
@@ -154,17 +141,4 @@ enum IntentRules {
       """,
     example: "environment: {STOP: k3s.service}",
     instead: "environment: {STOP: k3s.service, CONTAINERS_WITHOUT_DATA: k3s.service}")
-}
-
-extension Diagnostic {
-  /// - Parameter edit: How to say which of the two meanings is wanted, where the language has a way.
-  static func changedMeaning(_ today: String, formerly: String, at span: Span, edit: String? = nil)
-    -> Diagnostic
-  {
-    let accept = "add `imagegen: \(ToolVersion.number)` to `fleet` in fleet.yaml"
-    return Diagnostic(
-      IntentRules.changedMeaning, "\(today); early versions of imagegen \(formerly)", at: span,
-      help: edit.map { "\($0); to accept today's meaning everywhere, \(accept)" }
-        ?? "if this is right, \(accept)")
-  }
 }

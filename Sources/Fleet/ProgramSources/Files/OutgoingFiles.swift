@@ -40,23 +40,19 @@ public struct OutgoingFiles: Sendable {
   public var contents: [(path: String, digest: SHA256Digest)] { files.map { ($0.path, $0.file.digest) } }
 
   /// What the names and the first bytes show.
-  func flaws(compatibility: Compatibility) -> [ShippingFlaw] {
-    let late: Severity? = compatibility.includes(.strictShippedFiles) ? nil : .warning
+  var flaws: [ShippingFlaw] {
     let secrets: [ScannedFile] = files.filter {
       $0.secret != nil && !LibraryTestKeys.isTestKey($0, among: files)
     }
     // Each tracked file has its own command in the help.
-    let (groups, ofSecret, ofPointer): ([[ScannedFile]], Severity?, Severity?) =
+    let groups: [[ScannedFile]] =
       switch kind {
-      case .source: (secrets.map { [$0] }, nil, nil)
-      case .context: (secrets.map { [$0] }, late, late)
-      case .output: (secrets.isEmpty ? [] : [secrets], nil, late)
+      case .source, .context: secrets.map { [$0] }
+      case .output: secrets.isEmpty ? [] : [secrets]
       }
     return groups.map {
-      ShippingFlaw(
-        ShippingRules.secret, "\(verb($0[0])) \($0[0].secret ?? "")",
-        help: ofSecret == nil ? help(forRefused: $0) : removal(of: $0), severity: ofSecret)
-    } + pointers(severity: ofPointer) + copiedPlaces
+      ShippingFlaw(ShippingRules.secret, "\(verb($0[0])) \($0[0].secret ?? "")", help: help(forRefused: $0))
+    } + pointers(severity: nil) + copiedPlaces
   }
 
   /// What a source leaves out, but a command can copy.
@@ -81,7 +77,7 @@ public struct OutgoingFiles: Sendable {
     }
   }
 
-  public func report(on leaks: [Leak], compatibility: Compatibility) -> Report {
+  public func report(on leaks: [Leak]) -> Report {
     let paths: Set<String> = Set(leaks.map(\.path))
     let found: [ScannedFile] = files.filter { paths.contains($0.path) }
     guard let leak = leaks.first(where: \.isWhole) ?? leaks.first,
@@ -89,7 +85,7 @@ public struct OutgoingFiles: Sendable {
     else { return Report() }
     // A value in tracked code may be a default that the operator has also stored.
     let isRefused: Bool =
-      if case .output = kind { true } else { leak.isWhole && compatibility.includes(.strictShippedFiles) }
+      if case .output = kind { true } else { leak.isWhole }
     return Report(
       Diagnostic(
         ShippingRules.secret,

@@ -122,7 +122,7 @@ public final class SourceReader: Sendable {
     case .success(let found):
       let files: OutgoingFiles = OutgoingFiles(
         kind: .source(found), files: found.files, subject: subject, span: source.span)
-      return !isShipped || admit(files, as: [path] + excluded, compatibility: .unversioned) ? found : nil
+      return !isShipped || admit(files, as: [path] + excluded) ? found : nil
     }
   }
 
@@ -130,9 +130,9 @@ public final class SourceReader: Sendable {
   ///
   /// - Parameter key: The same for the same files.
   @discardableResult
-  public func admit(_ files: OutgoingFiles, as key: [String], compatibility: Compatibility) -> Bool {
+  public func admit(_ files: OutgoingFiles, as key: [String]) -> Bool {
     state.withLock { $0.outgoing[key] = $0.outgoing[key] ?? files }
-    let flaws: [ShippingFlaw] = files.flaws(compatibility: compatibility)
+    let flaws: [ShippingFlaw] = files.flaws
     for flaw in flaws { add(flaw.finding(of: files.subject, at: files.span)) }
     return flaws.isEmpty
   }

@@ -40,11 +40,9 @@ public final class BuiltOutputs: Sendable {
   private let scans: Mutex<[String: Scan]> = Mutex([:])
 
   private let sources: SourceReader
-  /// The fleet's `imagegen`.
-  private let compatibility: Compatibility
 
-  public init(_ sources: SourceReader, compatibility: Compatibility) {
-    (self.sources, self.compatibility) = (sources, compatibility)
+  public init(_ sources: SourceReader) {
+    self.sources = sources
     let fleet = sources.fleet
     root = WorkingFolder().absolute((fleet.places?.out ?? "out") + "/.built/" + fleet.name)
   }
@@ -255,7 +253,7 @@ public final class BuiltOutputs: Sendable {
     guard !found.files.isEmpty else {
       throw ShippingFlaw(rule, "has no files", help: "correct the build step")
     }
-    found.flaws += outgoing(found, of: placed.step).flaws(compatibility: compatibility)
+    found.flaws += outgoing(found, of: placed.step).flaws
     return found
   }
 

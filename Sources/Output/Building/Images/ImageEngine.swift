@@ -28,7 +28,7 @@ struct ImageEngine {
     case .dockerfile(let name, let context):
       let names: [UInt8] = context.copies.flatMap { Array($0.name.utf8) + [0] }
       let ended = try run(
-        ["build", directory, name, architecture.imageName, "\(step.datesFiles)"], input: names,
+        ["build", directory, name, architecture.imageName], input: names,
         needs: "podman or docker")
       return refusal(
         ended,

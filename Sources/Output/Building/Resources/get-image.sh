@@ -30,17 +30,12 @@ archive() {
   if [ -d "$1" ]; then ln -s "$1" raw; else mkdir raw && tar -xf "$1" -C raw --force-local --no-same-owner && chmod -R u+rwX raw; fi
 }
 
-# build DIRECTORY DOCKERFILE ARCHITECTURE IS-DATED: the context has only the files that standard input names, and never the secret store.
+# build DIRECTORY DOCKERFILE ARCHITECTURE: the context has only the files that standard input names, and never the secret store.
 build() {
   choose podman docker
   tar -cf context.tar -C "$1" --dereference --hard-dereference --mode=u=rwX,go=rX --null --verbatim-files-from -T - &&
     mkdir context && tar -xf context.tar -C context --no-same-owner --touch && rm context.tar || return
-  is_dated=$4
-  set -- --platform "linux/$3" --file "context/$2" --iidfile id context
-  # With one date for all files, a layer keeps its digest until its content changes, on any machine. But web servers
-  # take a file of the same date and size for unchanged.
-  [ "$engine" != podman ] || "$is_dated" || set -- --timestamp 0 "$@"
-  "$engine" build "$@" >&2 && save "$(cat id)"
+  "$engine" build --platform "linux/$3" --file "context/$2" --iidfile id context >&2 && save "$(cat id)"
 }
 
 # fetch REPOSITORY@DIGEST ARCHITECTURE

@@ -41,7 +41,7 @@ public struct BuildSteps {
       throw .environment(error)
     }
     for files in sources {
-      report.merge(files.report(on: try search.leaks(in: files), compatibility: fleet.compatibility))
+      report.merge(files.report(on: try search.leaks(in: files)))
     }
     for step in commandSteps { report.merge(try inspectOutput(of: step, using: search)) }
     return report
@@ -53,7 +53,7 @@ public struct BuildSteps {
     guard let (files, isRefused) = part.context.builtOutputs?.files(of: step) else { return Report() }
     let record = StepRecord(of: step)
     let leaks = try search.leaks(in: files)
-    var report = files.report(on: leaks, compatibility: part.context.fleet.compatibility)
+    var report = files.report(on: leaks)
     do throws(HostError) {
       report.merge(try record.report(on: files))
       // The step must run again: the fix need not change an input, and a replaced secret would no longer be found.

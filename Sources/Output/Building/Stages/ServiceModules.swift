@@ -34,8 +34,14 @@ struct ServiceModules {
     }
     let (modules, shares) = names.settled()
     var summary = Summary()
+    var moduleLists: [Artifact] = []
     for node in unselected {
-      let paths = try listPathsToKeep(of: node, hasRenamedModules: shares[node]?.isRenamed == true)
+      let moduleList = try ModuleUsage.missingList(of: node) { path throws(StagingError) in
+        try stage.readPreviousFile(at: path)
+      }
+      if let moduleList { moduleLists.append(moduleList) }
+      let paths = try listPathsToKeep(
+        of: node, hasRenamedModules: shares[node]?.isRenamed == true, getsFile: moduleList != nil)
       for path in paths where try stage.keepPreviousEntry(at: path) {
         summary.keptPaths.append(path)
         summary.keptNodes.insert(node)
@@ -44,22 +50,28 @@ struct ServiceModules {
     let lists = shares.filter { selected.contains($0.key) || $0.value.isRenamed }.map(
       \.value.list)
     var collisions: [ArtifactPath] = []
-    summary.files = try stage.writer.write(ArtifactTree(modules + lists, collisions: &collisions)).files
+    summary.files = try stage.writer.write(
+      ArtifactTree(modules + lists + moduleLists, collisions: &collisions)
+    ).files
     return summary
   }
 
   /// Returns the paths in the previous flake that an unselected node keeps.
   ///
   /// That is its whole directory. If its modules have new file names, it is everything there but their list.
-  private func listPathsToKeep(of node: String, hasRenamedModules: Bool) throws(StagingError)
+  ///
+  /// - Parameter getsFile: Whether the build adds a file to the directory, which is then kept entry by entry.
+  private func listPathsToKeep(of node: String, hasRenamedModules: Bool, getsFile: Bool) throws(StagingError)
     -> [ArtifactPath]
   {
     let directory = "flake/nodes/\(node)"
-    guard hasRenamedModules else { return ArtifactPath(directory).map { [$0] } ?? [] }
+    guard hasRenamedModules || getsFile else { return ArtifactPath(directory).map { [$0] } ?? [] }
     let entries = try StagingError.host { () throws(HostError) in
       try HostFile.list("\(inputs.previousOutput)/\(directory)")
     }
     let paths = entries.map { "\(directory)/\($0.name)" }
-    return paths.filter { $0 != SharedServices.list(of: node) }.compactMap { ArtifactPath($0) }
+    return paths.filter { !hasRenamedModules || $0 != SharedServices.list(of: node) }.compactMap {
+      ArtifactPath($0)
+    }
   }
 }

@@ -14,7 +14,6 @@ struct StepRun {
   /// Those of all steps.
   let outputs: [String]
   let settings: BuildSettings
-  private var allowsChangedInputs: Bool { !context.fleet.compatibility.includes(.stableBuildInputs) }
 
   private static let attempts: Int = 3
 
@@ -68,7 +67,7 @@ struct StepRun {
     var (report, written): (Report, [String]) = (Report(), [])
     guard var before = state(of: scope, &report) else { return report }
     guard !before.tracksOutput else { return Report(trackedOutput) }
-    guard allowsChangedInputs || before.inputs == placed.step.inputs else { return Report(change(of: [])) }
+    guard before.inputs == placed.step.inputs else { return Report(change(of: [])) }
     for attempt in 1...Self.attempts {
       if attempt > 1 {
         settings.tell("\(Self.names(written)) changed and changed back while the step ran, so it runs again")
@@ -76,7 +75,7 @@ struct StepRun {
       report.merge(try make())
       guard !report.hasErrors, let after = state(of: scope, &report) else { return report }
       guard after.inputs == placed.step.inputs, after.changed(since: before).isEmpty else {
-        return try unsteady(after.changed(since: before), report)
+        return unsteady(after.changed(since: before), report)
       }
       // A file that is written in two runs in a row is written by the step itself, as npm does with its lock file.
       if Set(after.written(since: before)).isSubset(of: written), !after.hasMovedHead(since: before) {
@@ -85,11 +84,10 @@ struct StepRun {
       }
       (written, before) = (after.written(since: before), after)
     }
-    return try unsteady(written, report)
+    return unsteady(written, report)
   }
 
-  private func unsteady(_ paths: [String], _ report: Report) throws(CommandFailure) -> Report {
-    if allowsChangedInputs { try keep(extras: nil) }
+  private func unsteady(_ paths: [String], _ report: Report) -> Report {
     var report: Report = report
     report.add(change(of: paths))
     return report
@@ -104,8 +102,7 @@ struct StepRun {
     }
   }
 
-  /// - Parameter extras: `nil` to keep the output for this build alone.
-  private func keep(extras: [String]?) throws(CommandFailure) {
+  private func keep(extras: [String]) throws(CommandFailure) {
     do throws(HostError) {
       let record: StepRecord = StepRecord(of: placed)
       try record.remove()
@@ -113,7 +110,7 @@ struct StepRun {
         try HostFile.rename(placed.directory + "/" + former.name, to: placed.scratch + "/" + former.name)
       }
       try HostFile.rename(placed.candidate, to: placed.place)
-      if let extras { try record.write(extras: extras) }
+      try record.write(extras: extras)
       try HostFile.removeTree(placed.scratch)
     } catch {
       throw .environment(error)
@@ -130,8 +127,8 @@ struct StepRun {
       "\(Self.names(paths)) changed during the build, so \(placed.step.subject) may not match the release",
       at: placed.step.output.span,
       help:
-        "run the command again; if a build step itself writes a tracked file, commit the result or take the file out of git",
-      severity: allowsChangedInputs ? .warning : .error)
+        "run the command again; if a build step itself writes a tracked file, commit the result or take the file out of git"
+    )
   }
 
   private var trackedOutput: Diagnostic {

@@ -33,8 +33,6 @@ public struct Edition: Sendable {
   public var isTrial: Bool = false
   /// Whether a machine with neither GRUB nor a unified image returns to iPXE. Otherwise it keeps its boot loader.
   public var resetsLoaders: Bool = false
-  /// The fleets in which a voter that is held in the boot image keeps the others from being armed. It is not sent.
-  var fleetsGuardingHeldVoters: Set<Name> = []
 
   public struct Arming: Sendable {
     public var order: BootOrder
@@ -67,10 +65,7 @@ public struct Edition: Sendable {
   }
 
   /// Tells the machines of a fleet in which groups they vote.
-  public mutating func addGroups(of fleet: Fleet, isGuarded: Bool) {
-    if fleet.compatibility.includes(.heldVoterProtection) {
-      fleetsGuardingHeldVoters.insert(fleet.name.value)
-    }
+  public mutating func addGroups(of fleet: Fleet) {
     var votes: [Name: [Name]] = [:]
     for (name, group) in fleet.groups.sorted(by: { $0.key < $1.key }) {
       groups.append(Voters(fleet: fleet.name.value, group: name, nodes: group.voters.map(\.value)))
@@ -78,7 +73,7 @@ public struct Edition: Sendable {
     }
     for index in machines.indices where machines[index].fleet == fleet.name.value {
       guard let own = votes[machines[index].node] else { continue }
-      (machines[index].groups, machines[index].guardsGroups) = (own, isGuarded)
+      machines[index].groups = own
     }
   }
 

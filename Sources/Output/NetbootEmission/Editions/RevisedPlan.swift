@@ -7,7 +7,6 @@ public struct RevisedPlan: Sendable {
   /// The edition's machines, but for those that have to stay as they are.
   public private(set) var published: [BootMachine] = []
   public private(set) var notes: [String] = []
-  public private(set) var warnings: [String] = []
   /// The machines that keep their published unified images, by `FLEET/NODE`.
   private var keptImages: Set<String> = []
   private let former: BootPlan
@@ -36,7 +35,7 @@ public struct RevisedPlan: Sendable {
     plan.put(subnets: edition.subnets)
     try putOrders(of: edition)
     plan.keepPorts(of: former)
-    warnings = try VoterGuard(edition, from: former, to: plan).warnings()
+    try VoterGuard(edition, from: former, to: plan).validate()
   }
 
   private mutating func putMachines(of edition: Edition) {

@@ -13,9 +13,8 @@ struct VoterGuard {
     busy = (plan.machines + plan.departed).filter { $0.mayLoseSystem || $0.history.bootsImage }
   }
 
-  /// Refuses the orders where the fleet asks for that, and else says what they put at risk.
-  func warnings() throws(CommandFailure) -> [String] {
-    var warnings: [String: String] = [:]
+  /// Refuses an order for an installed voter while another voter of its group is busy.
+  func validate() throws(CommandFailure) {
     for machine in busy where machine.history.isInstalled && edition.orders[machine.identity] != nil {
       for group in groups(of: machine).subtracting(edition.interrupted).sorted() {
         let others = busy.filter {
@@ -25,28 +24,15 @@ struct VoterGuard {
         let risk: String =
           "group \(group) may lose its quorum and its data: the installed voter \(machine.identity) would be wiped while "
           + others.map(condition).joined(separator: ", and ")
-        let areOnlyHeld = !others.contains(where: \.mayLoseSystem)
-        let isGuarded =
-          areOnlyHeld
-          ? edition.fleetsGuardingHeldVoters.contains(machine.fleet)
-          : ([machine] + before[machine]).contains(where: \.guardsGroups)
-        if isGuarded {
-          let firstStep =
-            areOnlyHeld
-            ? "let the other voters boot from their disks with `boot installed` first; "
-            : "arm one voter at a time, each when the one before is installed and has joined again; "
-          throw CommandFailure(
-            status: .findings, message: "nothing was armed, as " + risk,
-            help: firstStep + "if the group's data may go, add --interrupt \(group)")
-        }
-        let key: String = "\(machine.fleet)/\(group)"
-        let change: Compatibility.Change = areOnlyHeld ? .heldVoterProtection : .voterProtection
-        warnings[key] =
-          warnings[key] ?? risk
-          + "; from `imagegen: \(change.entry.version)`, this needs --interrupt \(group)"
+        let firstStep =
+          others.contains(where: \.mayLoseSystem)
+          ? "arm one voter at a time, each when the one before is installed and has joined again; "
+          : "let the other voters boot from their disks with `boot installed` first; "
+        throw CommandFailure(
+          status: .findings, message: "nothing was armed, as " + risk,
+          help: firstStep + "if the group's data may go, add --interrupt \(group)")
       }
     }
-    return warnings.values.sorted()
   }
 
   /// Either the checkout or the root may be the older one.

@@ -33,8 +33,6 @@ public enum Drivers {
     let package: String
     /// What the advice says after the package.
     var remark: String = ""
-    /// Whether the cards still have a link without it, but few features.
-    var hasSafeMode: Bool = false
   }
 
   /// The firmware that common cards of servers need, by driver.
@@ -43,8 +41,7 @@ public enum Drivers {
     "bnx2x": Firmware(directory: "bnx2x", package: "firmware-bnx2x"),
     "ice": Firmware(
       directory: "intel", package: "firmware-intel-misc",
-      remark: "; Debian 12 has it in firmware-misc-nonfree",
-      hasSafeMode: true),
+      remark: "; Debian 12 has it in firmware-misc-nonfree"),
     "qede": Firmware(directory: "qed", package: "firmware-qlogic"),
   ]
 

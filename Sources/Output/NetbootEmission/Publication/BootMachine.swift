@@ -66,8 +66,6 @@ public struct BootMachine: Hashable, Sendable {
   public var disks: [Disk] = []
   /// The groups in which it votes.
   public var groups: [Name] = []
-  /// Whether its fleet asks that no two voters of a group are wiped at once.
-  public var guardsGroups: Bool = false
 
   /// What the disk guard in an image can tell.
   public enum Guard: Sendable {
@@ -156,7 +154,7 @@ public struct BootMachine: Hashable, Sendable {
       && left.reportsTo == right.reportsTo && left.disks == right.disks && left.order == right.order
       && left.kernelVersion == right.kernelVersion && left.drivers == right.drivers
       && left.diskGuard == right.diskGuard && left.groups == right.groups
-      && left.guardsGroups == right.guardsGroups && left.wiring == right.wiring
+      && left.wiring == right.wiring
       && left.initrds.elementsEqual(right.initrds) { $0 == $1 }
   }
 

@@ -132,7 +132,7 @@ extension BootMachine {
       "disk": history == DiskHistory() ? nil : history.json, "order": order?.json,
       "kernelVersion": kernelVersion.map { .string($0) }, "drivers": drivers.map { .string($0) },
       "probesDisks": .flag(diskGuard == .signatures), "readsDisks": .flag(diskGuard == .contents),
-      "groups": .strings(ifAny: groups.map(\.description)), "guardsGroups": .flag(guardsGroups),
+      "groups": .strings(ifAny: groups.map(\.description)), "guardsGroups": .flag(!groups.isEmpty),
       "disks": disks.isEmpty
         ? nil
         : .array(
@@ -169,7 +169,7 @@ extension BootMachine {
     diskGuard =
       json["readsDisks"] == .bool(true)
       ? .contents : json["probesDisks"] == .bool(true) ? .signatures : .unknown
-    (self.groups, guardsGroups) = (groups, json["guardsGroups"] == .bool(true))
+    self.groups = groups
     bootsByGRUB = json["grub"] == .bool(true)
     wiring = json["wiring"].flatMap(MachineWiring.init(json:))
     guard wiring != nil || json["wiring"] == nil else { return nil }

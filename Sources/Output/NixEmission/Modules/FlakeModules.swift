@@ -27,10 +27,8 @@ struct FlakeModules {
   let hasPackages: Bool
 
   var files: [ModuleText] {
-    let all = ModuleTexts.all + ModuleTexts.programs
-    guard fleet.compatibility.includes(.onlyUsedFlakeModules) else { return all }
     let names = usedNames
-    return all.filter { names.contains($0.name) }
+    return (ModuleTexts.all + ModuleTexts.programs).filter { names.contains($0.name) }
   }
 
   private var usedNames: Set<String> {

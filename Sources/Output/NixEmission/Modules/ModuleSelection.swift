@@ -15,26 +15,35 @@ struct ModuleSelection {
   let hasFirstBootSteps: Bool
   let closesPorts: Bool
 
+  /// The modules that a node may need whatever its tasks are.
+  static let standardModules: [String] = [
+    "boot-entries.nix", "closed-ports.nix", "data-disks.nix", "deploy-access.nix", "disk-checks.nix",
+    "disk-guard.nix",
+    "disk-retry.nix", "disk-unlock.nix", "disk-wait.nix", "etc-conflicts.nix", "existing-units.nix",
+    "first-boot-automation.nix", "stale-links.nix", "vm-option.nix",
+  ]
+
   var expression: NixExpression {
-    let importsAll = mayUseAnyModule
-    let names = usage.filter { $0.value || importsAll }.map(\.key) + taskModules
+    Self.expression(
+      importing: (mayUseAnyModule ? Self.standardModules : usage.filter(\.value).map(\.key)) + taskModules)
+  }
+
+  /// Returns a module that imports the hand-written modules with these file names.
+  static func expression(importing names: [String]) -> NixExpression {
     let paths = names.sorted().map { NixExpression.path([.literal("../../modules/" + $0)]) }
     var module = NixSet()
     module.add("imports", to: .list(paths), .standard("nixos.imports"))
     return .set(module)
   }
 
-  /// Whether the node needs this file. Without it, the node imports `nix/default.nix`.
-  var isNeeded: Bool { node.compatibility.includes(.selectedNixModules) || !taskModules.isEmpty }
-
-  /// The modules for restores and migrations, which `nix/default.nix` does not have.
+  /// The modules for restores and migrations.
   private var taskModules: [String] {
     let hasTasks = node.services.flatMap(\.tasks).contains(where: \.usesNextRelease)
     return (RestoreHold(of: node) == nil ? [] : ["restore-hold.nix"])
       + (hasTasks ? ["rollout-tasks.nix"] : [])
   }
 
-  /// Whether the generated files use each module of `nix/default.nix`.
+  /// Whether the generated files use each of the standard modules.
   private var usage: KeyValuePairs<String, Bool> {
     let hasDataDisks = plan.map { !StorageOptions(node: node, plan: $0).dataDisks.isEmpty } ?? false
     let mayWaitForKeys = node.hasEncryptedDisks || plan?.pools.isEmpty == false
@@ -54,7 +63,6 @@ struct ModuleSelection {
       "first-boot-automation.nix": hasFirstBootSteps,
       // A node without programs may still have the links of its last one.
       "stale-links.nix": true,
-      "vm-option.nix": false,
     ]
   }
 

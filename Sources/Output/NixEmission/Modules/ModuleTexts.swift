@@ -17,7 +17,6 @@ public enum ModuleTexts {
     ModuleText(name: "boot-entries.nix", text: Resource.bootEntries),
     ModuleText(name: "closed-ports.nix", text: Resource.closedPorts),
     ModuleText(name: "data-disks.nix", text: Resource.dataDisks),
-    ModuleText(name: "default.nix", text: Resource.default),
     ModuleText(name: "deploy-access.nix", text: Resource.deployAccess),
     ModuleText(name: "disk-boot.nix", text: Resource.diskBoot),
     ModuleText(name: "disk-checks.nix", text: Resource.diskChecks),

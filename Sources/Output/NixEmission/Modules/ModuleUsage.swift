@@ -28,9 +28,25 @@ public struct ModuleUsage: Sendable {
     if let selection = try read(directory + ModuleSelection.fileName) {
       importedModules = Self.imports(in: String(decoding: selection, as: UTF8.self))
     } else {
-      importedModules = Self.imports(in: Resource.default).union(["default.nix"])
+      importedModules = Set(ModuleSelection.standardModules)
     }
     if try read(directory + InstallerModule.fileName) != nil { nodesWithInstaller = [node] }
+  }
+
+  /// Returns the list of modules for a node that a stored flake has without one, or `nil` if it has one or is absent.
+  ///
+  /// Such a node imported all standard modules.
+  ///
+  /// - Parameter read: Returns a file by its path in the fleet's output directory, or `nil` if there is none.
+  public static func missingList<Failure: Error>(of node: String, read: (String) throws(Failure) -> [UInt8]?)
+    throws(Failure) -> Artifact?
+  {
+    let directory = "flake/nodes/\(node)/"
+    let path = directory + ModuleSelection.fileName
+    guard try read(path) == nil, try read(directory + "configuration.nix") != nil else { return nil }
+    var report = Report()
+    let expression = ModuleSelection.expression(importing: ModuleSelection.standardModules)
+    return NixEmission.file(expression, at: path, .standard("nixos.imports"), &report)
   }
 
   public mutating func formUnion(_ other: ModuleUsage) {

@@ -62,7 +62,7 @@ struct ServiceModule {
       }
       if let first = packages.first {
         // Health checks and operators run the scripts too. Any interpreter that the node installs wins over these.
-        let interpreters = defaultInterpreters(on: all.node).map {
+        let interpreters = defaultInterpreters.map {
           NixExpression.apply(.reference("lib", "lowPrio"), [$0])
         }
         module.add(
@@ -80,7 +80,7 @@ struct ServiceModule {
     let isStep: Bool = all.steps.contains(unit.name)
     var references: PathReferences = isStep ? all.referencesOfSteps : all.programs.references(in: unit)
     references.words = words
-    let pathOwner = serviceSharingPath(with: unit, on: all.node)
+    let pathOwner = serviceSharingPath(with: unit)
     let options = UnitOptions(unit, references: references) { directive in
       isTaken(directive) && directive.value != pathOwner?.taskPathAssignmentOnNixOS
     }
@@ -147,7 +147,7 @@ struct ServiceModule {
   /// On NixOS, a unit's PATH does not have the system's programs. They come after all that modules add, `mkAfter` included, and
   /// as plain paths, so that a new package of the node restarts nothing.
   private func path(of service: Service, on node: Node) -> NixExpression {
-    let last = service.searchPrefixesOnNixOS.map(NixExpression.literal) + defaultInterpreters(on: node)
+    let last = service.searchPrefixesOnNixOS.map(NixExpression.literal) + defaultInterpreters
     let system: NixExpression = .apply(
       .reference("lib", "mkOrder"), [.integer(2000), .list(last)])
     let own: [NixExpression] = service.packages.map { ConfigurationModule.package($0.value) }
@@ -164,15 +164,14 @@ struct ServiceModule {
       .reference("lib", "mkMerge"), [.list([.select(.name("config"), keys, fallback: .list([])), system])])
   }
 
-  private func defaultInterpreters(on node: Node) -> [NixExpression] {
-    guard let service, node.compatibility.includes(.interpretersFromPath) else { return [] }
+  private var defaultInterpreters: [NixExpression] {
+    guard let service else { return [] }
     return Set(service.packagedScripts.compactMap(\.defaultPackage)).sorted().map(ConfigurationModule.package)
   }
 
   /// Returns the service if the unit is one of its scheduled tasks, which have to find the same interpreters.
-  private func serviceSharingPath(with unit: UnitFile, on node: Node) -> Service? {
+  private func serviceSharingPath(with unit: UnitFile) -> Service? {
     guard let service, !service.isFilesOnly,
-      node.compatibility.includes(service.isGenerated ? .interpretersFromPath : .pathOfExistingUnits),
       service.tasks.contains(where: {
         $0.schedule != nil && service.unitName(of: $0) + ".service" == unit.name
       })

@@ -33,7 +33,7 @@ struct SystemPathCheck {
       return Diagnostic(
         .fileBreaksSystem,
         "NixOS generates \(systemPath.path) itself, so a system with \(file) cannot be built",
-        at: span, help: help, severity: node.compatibility.severity(of: .fileBreaksSystem), node: nodeName)
+        at: span, help: help, node: nodeName)
     }
     guard systemPath.kind == .unread || service.isFilesOnly, !isReferredTo(path.value, in: systemPath) else {
       return nil
@@ -65,7 +65,7 @@ struct SystemPathCheck {
 
 extension Rule {
   static let fileBreaksSystem: Rule = .init(
-    "NX055", "file-breaks-nixos", since: "0.6.0",
+    "NX055", "file-breaks-nixos",
     finds: "A service's file at a path in /etc that NixOS generates itself.",
     why: """
       Directories such as /etc/tmpfiles.d are each one link into the read-only Nix store, and a file such as \

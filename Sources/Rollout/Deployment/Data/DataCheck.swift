@@ -17,7 +17,6 @@ struct DataCheck {
 
   private var changes: DataChanges { plan.dataChanges }
   private var startEmptyHelp: String { "run `\(fleet.suggestions.retry(with: .startEmpty))`" }
-  private var severity: Severity { fleet.model.compatibility.severity(of: DataRules.leftBehind) }
 
   /// The findings about data that is left behind, and those of `RestoreCheck`.
   var report: Report {
@@ -67,7 +66,7 @@ struct DataCheck {
       message: "would start \(service.name.value) with \(condition) \(target.path), "
         + "while the data in \(terminalSafe(source.path)) is left behind"
         + (source.node == target.node ? "" : " on \(source.node)"),
-      help: "\(purpose), \(advice.text); to start without it, \(startEmptyHelp)", severity: severity)
+      help: "\(purpose), \(advice.text); to start without it, \(startEmptyHelp)")
   }
 
   /// Returns the warning that `target` is restored from a backup, although `source` may have newer data.
@@ -97,7 +96,7 @@ struct DataCheck {
       DataRules.leftBehind,
       message: "would start \(placement.name) without any data that its package keeps on \(previousNode)",
       help: "name its directory in `state`; or, if it has none or you will load a dump, \(startEmptyHelp)",
-      severity: service.isPostgreSQL ? severity : .warning)
+      severity: service.isPostgreSQL ? .error : .warning)
   }
 
   /// Returns whether any node uses the data directory at `path` both before and after the rollout.
@@ -121,7 +120,7 @@ struct DataCheck {
       guard changes.snapshot[node.name] != nil else { return Report() }
       return node.finding(
         DataRules.leftBehind, message: reason,
-        help: "fix the cause; or, if no service needs that data, \(startEmptyHelp)", severity: severity)
+        help: "fix the cause; or, if no service needs that data, \(startEmptyHelp)")
     }
     let declaredPaths = node.profile.services.flatMap(\.dataDirectories)
     guard let target = emptyDirectories.first(where: { !declaredPaths.contains($0.path) }) else {
@@ -131,7 +130,7 @@ struct DataCheck {
       DataRules.leftBehind,
       message: "may have the data for \(target.path), which starts empty on \(target.node), but it \(reason)",
       help:
-        "run `\(fleet.suggestions.retry)` when \(node.name) answers; or, if it has no such data, \(startEmptyHelp)",
-      severity: severity)
+        "run `\(fleet.suggestions.retry)` when \(node.name) answers; or, if it has no such data, \(startEmptyHelp)"
+    )
   }
 }

@@ -32,8 +32,8 @@ struct LostClusterCheck {
       "no voter of \(group.name.value) has its data, and a member of a formed cluster is never restored",
       at: fleet.model.formed.span,
       help: Self.manualAdvice
-        + "; or, to start without the data, \(preparation)run `\(fleet.suggestions.retry(with: .startEmpty))`",
-      severity: fleet.model.compatibility.severity(of: DataRules.lostCluster))
+        + "; or, to start without the data, \(preparation)run `\(fleet.suggestions.retry(with: .startEmpty))`"
+    )
   }
 
   /// Returns the warning that voters are restored although the group has a majority without one of them.

@@ -59,7 +59,7 @@ struct MoveCheck {
             at: nil,
             help:
               "stop it first with `\(suggestions.command(running: stopCommand, on: oldNode.description))`",
-            severity: isRollback ? .warning : fleet.compatibility.severity(of: MoveRules.twoCopies),
+            severity: isRollback ? .warning : .error,
             node: newNode.description))
       }
     }

@@ -38,7 +38,7 @@ struct NewAddressCheck {
         MoveRules.missingAddress, "\(owner.name) \(problem.phrase) address \(address)\(peerClause)",
         at: declaration?.address.span, help: problem.help,
         severity: problem.isCertain && plan.options.goal == .release
-          ? fleet.compatibility.severity(of: MoveRules.missingAddress) : .warning,
+          ? .error : .warning,
         node: owner.name.description))
   }
 

@@ -48,7 +48,7 @@ struct ServicePlacement: Sendable {
     var placements: [Name: ServicePlacement] = [:]
     let dataStores = Set(
       nodes.flatMap { node in
-        node.profile.services.flatMap { $0.possibleDataStores(under: node.profile.compatibility) }
+        node.profile.services.flatMap(\.possibleDataStores)
       })
     for node in nodes {
       for service in node.services {

@@ -7,7 +7,6 @@ internal import NodeUnits
 struct NixOSSystem: NodeSystem {
   /// Whether imagegen generates the flake. With the user's own flake, the node gets only its system.
   let isGenerated: Bool
-  var compatibility: Compatibility = .unversioned
   var needsInstaller: Bool { isGenerated }
   let output: Output = .nixos
   let unknownReleaseName: String = "the flake's system"
@@ -35,11 +34,7 @@ struct NixOSSystem: NodeSystem {
   func taskSetupArguments(for service: Service) -> [String] {
     // Tasks that were written for Debian count on its directory for backups.
     var arguments = ["--directory", "/var/backups"]
-    if compatibility.includes(service.isGenerated ? .interpretersFromPath : .pathOfExistingUnits),
-      let unit = service.startedUnits.first
-    {
-      arguments += ["--path-of", unit]
-    }
+    if let unit = service.startedUnits.first { arguments += ["--path-of", unit] }
     for program in service.programs {
       if let package = program.treePackage, let prefix = program.treePrefix {
         arguments += ["--tree", package, Program.profilePath(program.executable.value), prefix + "/bin"]

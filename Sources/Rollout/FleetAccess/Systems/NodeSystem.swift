@@ -48,6 +48,6 @@ extension Node {
   /// The kind of system that the node runs, which decides how it receives releases.
   public var nodeSystem: any NodeSystem {
     target.isNixOS
-      ? NixOSSystem(isGenerated: ownConfiguration == nil, compatibility: compatibility) : BundleSystem()
+      ? NixOSSystem(isGenerated: ownConfiguration == nil) : BundleSystem()
   }
 }

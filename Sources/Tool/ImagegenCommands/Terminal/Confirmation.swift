@@ -20,18 +20,12 @@ struct Confirmation {
     }
   }
 
-  /// The behaviour when `--yes` is missing and nobody can be asked.
-  enum UnattendedPolicy {
-    case decline
-    /// Declines a wipe with an error if the fleet's version requires `--yes`, and otherwise accepts it with a warning.
-    case wipe(requiresYes: Bool)
-  }
-
   let question: String
   let consent: ConsentOptions
   /// The exit status of a plan that is not accepted. A dry run always succeeds.
   var declinedStatus: ExitStatus = .done
-  var whenUnattended: UnattendedPolicy = .decline
+  /// Whether the plan wipes disks. A script that lacks `--yes` is then told to add it.
+  var isWipe: Bool = false
   /// Whether a Ctrl-C that the program has caught counts as "no".
   var declinesAfterInterruption: Bool = false
 
@@ -40,8 +34,13 @@ struct Confirmation {
     try showPlan()
     if consent.isDryRun { return .stopped(.done) }
     if consent.assumesYes { return .accepted }
-    let isAccepted = consent.isInteractive ? askOperator() : applyUnattendedPolicy()
-    return isAccepted ? .accepted : .stopped(declinedStatus)
+    guard consent.isInteractive else {
+      if isWipe {
+        Console.say("imagegen: there is no terminal at which to confirm the wipe\n  help: add --yes\n")
+      }
+      return .stopped(declinedStatus)
+    }
+    return askOperator() ? .accepted : .stopped(declinedStatus)
   }
 
   /// Shows a plan, asks for confirmation, and checks that the plan still holds after the wait for an answer.
@@ -61,20 +60,5 @@ struct Confirmation {
   /// Asks the question at the terminal, and returns whether the answer is yes.
   private func askOperator() -> Bool {
     !isInterrupted && Console.agrees(question) && !isInterrupted
-  }
-
-  /// Logs the policy's error or warning, and returns whether the plan is executed without an answer.
-  private func applyUnattendedPolicy() -> Bool {
-    switch whenUnattended {
-    case .decline:
-      return false
-    case .wipe(requiresYes: true):
-      Console.say("imagegen: there is no terminal at which to confirm the wipe\n  help: add --yes\n")
-      return false
-    case .wipe(requiresYes: false):
-      Console.warn(
-        "going on without a terminal to confirm the wipe; add --yes, which `imagegen: 0.4.0` demands")
-      return true
-    }
   }
 }

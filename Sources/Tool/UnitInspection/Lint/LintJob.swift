@@ -90,7 +90,6 @@ struct LintJob {
     }
     var findings = selection.report
     findings.merge(lint.profileFindings)
-    findings.merge(CompatibilityManual.missingVersionNotes(for: selection.fleets, beside: findings))
     filter.add(findings)
     filter.add(lint.unitFindings, errorsAreMandatory: false)
     return lint

@@ -127,8 +127,7 @@ extension Findings {
     guard let lack else { return true }
     add(
       SysusersRules.invalidColumn, "\(column.text.quoted) is not \(lack.expected)", at: column.span,
-      help: text.hasPrefix("#") ? "move the comment to a line of its own" : lack.help,
-      isNew: index != 3 && column.text.contains("%"))
+      help: text.hasPrefix("#") ? "move the comment to a line of its own" : lack.help)
     return false
   }
 }

@@ -45,7 +45,7 @@ enum SysusersRules {
     example: "# sysusers.d/web.conf\nu! web -", instead: "# sysusers.d/web.conf\nu web -")
 
   static let repeatedAccount: Rule = Rule(
-    "SU007", "account-twice", .error, since: "0.3.0",
+    "SU007", "account-twice", .error,
     finds: "Two different lines for one user or group, in one file or in one directory sysusers.d.",
     why: "systemd-sysusers ignores the second line, with its ID, home directory and shell.",
     example: "# sysusers.d/base.conf\nu web 80\n# sysusers.d/web.conf\nu web - \"Web server\"",

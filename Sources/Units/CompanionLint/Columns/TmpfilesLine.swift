@@ -137,7 +137,7 @@ extension Findings {
         at: argument.span,
         help: isAge
           ? "remove a - before it: the age is the sixth column"
-          : text.hasPrefix("#") ? "move the comment to a line of its own" : "remove it", isNew: isRefused)
+          : text.hasPrefix("#") ? "move the comment to a line of its own" : "remove it")
     }
     if modifiers.contains("^") {
       if text.contains(where: "/:".contains) {
@@ -151,10 +151,8 @@ extension Findings {
     } else if let (expected, help) = Self.lack(in: text, of: type) {
       invalid(argument, expected, help: help)
     } else if "aA".contains(type), !AccessControlList.isWellFormed(text) {
-      // Earlier versions asked only for a colon.
       invalid(
-        argument, "an access control list", help: "write it as for setfacl(1): group:adm:r-x",
-        isNew: text.contains(":"))
+        argument, "an access control list", help: "write it as for setfacl(1): group:adm:r-x")
     } else if "fFwLCtT".contains(type) {
       checkSpecifiers(
         in: argument, TmpfilesLine.specifiers, TmpfilesRules.invalidColumn, TmpfilesRules.versions)
@@ -183,11 +181,10 @@ extension Findings {
   }
 
   private mutating func invalid(
-    _ column: ColumnLine.Column, _ expected: String, help: String, isNew: Bool = false
+    _ column: ColumnLine.Column, _ expected: String, help: String
   ) {
     add(
       TmpfilesRules.invalidColumn, "\(column.text.quoted) is not \(expected)", at: column.span,
-      help: column.text.hasPrefix("#") ? "move the comment to a line of its own" : help,
-      isNew: isNew, since: .stricterValueChecks)
+      help: column.text.hasPrefix("#") ? "move the comment to a line of its own" : help)
   }
 }

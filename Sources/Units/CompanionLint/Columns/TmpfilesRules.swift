@@ -72,7 +72,7 @@ enum TmpfilesRules {
     ignoreWhen: "Nothing in the directory has to survive a boot. Write D! to say so.")
 
   static let repeatedPath: Rule = Rule(
-    "TF010", "tmpfiles-path-twice", .error, since: "0.3.0",
+    "TF010", "tmpfiles-path-twice", .error,
     finds: "Two lines of one file that create the same path in different ways.",
     why: "systemd-tmpfiles ignores the second line.",
     example: "# tmpfiles.d/web.conf\nd /run/web 0755\nd /run/web 0750",

@@ -104,8 +104,7 @@ extension Findings {
         ? nil
         : Suggestion.nearest(
           to: String(part),
-          in: grammar.words + (grammar.shapes.contains(.boolean) ? ["yes", "true", "false"] : [])),
-      isNew: flaw.isNew)
+          in: grammar.words + (grammar.shapes.contains(.boolean) ? ["yes", "true", "false"] : [])))
   }
 
   private mutating func checkForMistake(in setting: Setting, grammar: SampledGrammar) {
@@ -114,8 +113,7 @@ extension Findings {
     else { return }
     add(
       NetworkRules.invalidValue, "\(setting.key)= does not take \(mistake.part.quoted)",
-      at: setting.span(of: mistake.part, in: setting.value), help: mistake.help, isNew: true,
-      since: .stricterValueChecks)
+      at: setting.span(of: mistake.part, in: setting.value), help: mistake.help)
   }
 
   /// - Parameter since: The later version that ignores the key; `nil` if the file's own does.

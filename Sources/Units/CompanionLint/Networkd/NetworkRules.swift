@@ -55,7 +55,7 @@ enum NetworkRules {
   private static let lan: String = "# lan.network\n[Match]\nName=eth0\n"
 
   static let ignoredKey: Rule = Rule(
-    "NW008", "ignored-network-key", .error, since: "0.3.0",
+    "NW008", "ignored-network-key", .error,
     finds: "A key that the targeted systemd still knows, and no longer reads.",
     why: "The setting has no effect. Without IPForward=, a router stops routing when it gets systemd 257.",
     example: lan + "[Network]\nIPForward=yes",
@@ -71,7 +71,7 @@ enum NetworkRules {
     ignoreWhen: "All hosts stay with their systemd. Say so with `systemd-version`.")
 
   static let incompleteSection: Rule = Rule(
-    "NW010", "network-key-missing", .error, since: "0.3.0",
+    "NW010", "network-key-missing", .error,
     finds: "A netdev, an address, a route or another section without a key that it needs.",
     why: "systemd-networkd does not create the interface, or ignores the section.",
     example: "# vlan10.netdev\n[NetDev]\nName=vlan10\nKind=vlan",
@@ -79,7 +79,7 @@ enum NetworkRules {
     ignoreWhen: "A drop-in in another directory has the key, or a credential has the private key.")
 
   static let contradiction: Rule = Rule(
-    "NW011", "contradictory-network-settings", .error, since: "0.3.0",
+    "NW011", "contradictory-network-settings", .error,
     finds:
       "IPv4 and IPv6 in one route, address, rule or tunnel; an address twice, or on a member of a bond; a veth with one name.",
     why: "systemd-networkd ignores one of the settings, or the whole section.",
@@ -124,7 +124,7 @@ enum NetworkRules {
     ignoreWhen: "The files are for different machines, or only one of the interfaces is ever up.")
 
   static let missingDevice: Rule = Rule(
-    "NW016", "netdev-missing", .error, since: "0.3.0",
+    "NW016", "netdev-missing", .error,
     finds: "A name in Bridge=, Bond=, VLAN= or a similar key that no .netdev file of that kind creates.",
     why: "systemd-networkd ignores the setting, so the interface does not join the bridge or get its VLAN.",
     example: lan + "[Network]\nBridge=br1\n# br0.netdev\n[NetDev]\nName=br0\nKind=bridge",

@@ -25,8 +25,6 @@ public struct SampledGrammar: Sendable {
   /// A part of a value that the program drops.
   public struct Flaw {
     public let part: Substring
-    /// Whether earlier versions of the linter passed it.
-    public let isNew: Bool
     /// Set where the form of the value says more than what the key takes.
     public var help: String?
   }
@@ -72,10 +70,8 @@ public struct SampledGrammar: Sendable {
 
   /// `nil` if the program takes the value, or no sample shows that it does not.
   public func flaw(in value: String) -> Flaw? {
-    if !value.isEmpty, let part = wrongPart(of: value) {
-      return Flaw(part: part, isNew: words.contains("no") && ValueReading.boolean(value) != nil)
-    }
-    return slip(in: value).map { Flaw(part: $0.part, isNew: true, help: $0.help) }
+    if !value.isEmpty, let part = wrongPart(of: value) { return Flaw(part: part) }
+    return slip(in: value).map { Flaw(part: $0.part, help: $0.help) }
   }
 
   /// What people carry over from shells and from other formats.

@@ -26,7 +26,6 @@ struct FleetDecoder {
     fleet.hasOwnFlake = hasOwnFlake
     fleet.atOnce = tree[FleetKeys.rollout]?[RolloutKeys.atOnce]
     fleet.rolloutHook = decodeRolloutHook()
-    fleet.compatibility = Compatibility(fleetDocument: tree)
     fleet.domain = identity[FleetIdentityKeys.domain]
     fleet.formed = identity[FleetIdentityKeys.formed]
     // The nodes of a fleet with its own flake already run, so its cluster exists.

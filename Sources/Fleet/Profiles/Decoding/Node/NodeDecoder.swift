@@ -20,7 +20,6 @@ struct NodeDecoder {
       name: entry.name, hostName: hostName, fullName: fleet.fullName(of: entry), fleet: fleet.name.value,
       hostID: entry.hostID ?? deriveHostID(), mode: fleet.mode(of: entry), target: decodeTarget(),
       access: decodeAccess(), firstBoot: decodeFirstBoot(), machine: decodeMachine())
-    node.compatibility = fleet.compatibility
     node.roles = roles
     node.clusterRole = decodeClusterRole(roles: roles)
     node.outputs = tree.nodeOutputs

@@ -5,12 +5,12 @@ internal import YAMLSources
 /// Reports the settings for a service's process where its `existing-unit` is a timer, a socket or another unit without one.
 enum ProcessSettingCheck {
   static let rule: Rule = .init(
-    "PR173", "setting-without-process", since: "0.6.0", stopsOnlyReleases: true,
+    "PR173", "setting-without-process", stopsOnlyReleases: true,
     finds:
       "A setting for a process, such as `environment` or `limits`, beside an `existing-unit` that is no service.",
     why: """
       A timer, socket, path or mount does not pass such settings to the service that it starts, and a release changes \
-      only the units that it names. It is a warning unless fleet.yaml says `imagegen: 0.6.0` or later.
+      only the units that it names.
       """,
     example: "existing-unit: cups.socket\nenvironment: {LANG: C.UTF-8}",
     instead: "existing-unit: cups.service\nenvironment: {LANG: C.UTF-8}")
@@ -40,7 +40,7 @@ enum ProcessSettingCheck {
   ]
 
   /// Returns a finding for each setting that has no effect because the service's existing unit has no process.
-  static func report(on template: ServiceTemplate, compatibility: Compatibility) -> Report {
+  static func report(on template: ServiceTemplate) -> Report {
     var report = Report()
     guard let unit = template.fixed.existingUnit, !template.fixed.hasProcess else { return report }
     for setting in listSettingsThatNeedProcess(in: template.tree) {
@@ -49,7 +49,7 @@ enum ProcessSettingCheck {
         Diagnostic(
           rule, "\(setting.path) has no effect, because \(unit.value) is not a service", at: keySpan,
           related: unit.span.map { [Label("existing-unit is here", at: $0)] } ?? [],
-          help: makeHelp(for: setting, beside: unit.value), severity: compatibility.severity(of: rule)))
+          help: makeHelp(for: setting, beside: unit.value)))
     }
     return report
   }

@@ -63,7 +63,7 @@ enum ServiceShape {
           node: node.name.value.description))
     }
     guard node.target.isNixOS else {
-      return ProcessSettingCheck.report(on: template, compatibility: node.compatibility)
+      return ProcessSettingCheck.report(on: template)
     }
     // NixOS is the default, so the mistake may be in the node.
     let targetAdvice =

@@ -19,10 +19,7 @@ enum FleetIdentityKeys {
 
   static let imagegen: Key<String> = .init(
     "imagegen", type: Grammar.version,
-    summary: """
-      Lowest version of imagegen that can read the fleet. It also turns on the safety checks and defaults \
-      up to that version; without it, all of them are off.
-      """,
+    summary: "Oldest version of imagegen that may read the fleet. An older one refuses it.",
     example: ToolVersion.number)
 
   static let formed: DefaultedKey<Bool> = .init(

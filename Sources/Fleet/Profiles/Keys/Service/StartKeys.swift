@@ -42,8 +42,7 @@ enum StartKeys {
   static let attempts: Key<Int> = .init(
     "attempts", type: Grammar.integer(1...100, "a number of starts"),
     summary: "How often a new release may exit before the node rolls back.",
-    defaultDescription:
-      "2 in a fleet with `imagegen: 0.3.0` or later, but for members of clusters; otherwise 6",
+    defaultDescription: "2, or 6 for members of clusters",
     effect: .outputs([.bundle]), example: "4")
 
   static let pidFile: Key<TargetPath> = .init(

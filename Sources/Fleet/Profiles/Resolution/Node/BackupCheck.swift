@@ -15,7 +15,7 @@ struct BackupCheck {
     self.node = node
     job = BackupJob(node)
     let fleetBackup = context.backupService
-    let scopes = node.dataScopes { _ in true }
+    let scopes = node.backupScopes
     guard fleetBackup != nil || !scopes.isEmpty else { return }
     checkNamedUnitsExist(among: Array(context.unitNames.values) + node.services.map(\.unit))
     checkStoppedContainerHosts()

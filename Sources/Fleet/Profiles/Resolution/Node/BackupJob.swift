@@ -64,15 +64,7 @@ struct BackupJob {
 
 extension Node {
   /// What the service of each restore task saves. Unlike `restoreScopes`, this includes the members of formed clusters.
-  ///
-  /// A running member can make a backup fail. So a fleet of an earlier version saves only those that stop anyway.
-  var backupScopes: [RestoreScope] {
-    guard !compatibility.includes(.savedClusterMembers) else { return dataScopes { _ in true } }
-    let job = BackupJob(self).flatMap { $0.hasBuiltinScript ? $0 : nil }
-    return dataScopes { service in
-      !getsDataFromPeers(service) || (service.restoreTask == nil && job?.stops(service) == true)
-    }
-  }
+  var backupScopes: [RestoreScope] { dataScopes { _ in true } }
 }
 
 extension Service {

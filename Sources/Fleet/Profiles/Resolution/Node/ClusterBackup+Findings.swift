@@ -35,16 +35,11 @@ extension ClusterBackup {
         "this copy of the backup script stops a voter of \(name) without asking the others",
         help: "replace the script's `text` with `builtin: backup`; \(alternative)")
     }
-    if !group.canAskMajority {
-      return warning(
-        "the backup stops a voter of \(name), and cannot ask the others whether they run",
-        help:
-          "give \(group.service.name.value) a TCP port with `from: [peers]` and no `socket`; \(alternative)")
-    }
-    guard !isStrict else { return nil }
+    guard !group.canAskMajority else { return nil }
     return warning(
-      "while \(name) cannot spare a voter, the backup succeeds without that voter's data",
-      help: "set `imagegen: 0.6.0` in fleet.yaml, so that such a backup fails")
+      "the backup stops a voter of \(name), and cannot ask the others whether they run",
+      help: "give \(group.service.name.value) a TCP port with `from: [peers]` and no `socket`; \(alternative)"
+    )
   }
 
   /// The stopped services that a group cannot do without, and that are not part of a cluster themselves.

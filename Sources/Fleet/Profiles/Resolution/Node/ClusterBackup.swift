@@ -24,9 +24,6 @@ struct ClusterBackup {
     }
   }
 
-  /// Whether the job fails if it has to leave out a voter's data.
-  var isStrict: Bool { node.compatibility.includes(.majorityBeforeBackup) }
-
   /// Gives the job a time of its own among the voters, and the variable that describes the clusters to its script.
   func configure(_ node: inout Node) {
     guard let index = node.services.firstIndex(where: { $0.name.value == job.service.name.value }) else {
@@ -86,7 +83,7 @@ struct ClusterBackup {
     }
     return .object([
       "fromPeers": .strings(dataFromPeers), "turn": .integer(turn.index), "turns": .integer(turn.count),
-      "wait": .integer(waitInSeconds), "failsIfIncomplete": .bool(isStrict),
+      "wait": .integer(waitInSeconds),
       "directories": .object(directories),
       "groups": .object(guardedGroups.map { JSONValue.Member($0.name.description, $0.json) }),
     ])

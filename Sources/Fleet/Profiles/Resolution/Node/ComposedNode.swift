@@ -83,7 +83,6 @@ struct ComposedNode: Sendable {
     var isWhole = base.isWhole
     // What is taken away may be in a list of a role that cannot be read.
     if isWhole, !report.hasErrors { report.merge(composition.report) }
-    if !profiles.compatibility.includes(.acceptedMergeRules) { report.merge(composition.changedMeanings) }
     let services = services(in: tree, profiles, &report)
     isWhole = isWhole && services.allSatisfy { profiles.services[$0.value]?.isWhole ?? true }
     let settled =

@@ -112,7 +112,7 @@ struct NodeServiceResolution {
   /// Sets `isDependency` for each service in which another service may keep its data.
   private func markDependencies(in services: inout [Service]) {
     // The node's overrides may add dependencies that the fleet's services lack.
-    let localStores = services.flatMap { $0.possibleDataStores(under: context.fleet.compatibility) }
+    let localStores = services.flatMap(\.possibleDataStores)
     for index in services.indices {
       let name = services[index].name.value
       services[index].isDependency = context.possibleDataStores.contains(name) || localStores.contains(name)

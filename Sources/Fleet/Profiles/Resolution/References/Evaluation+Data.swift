@@ -11,7 +11,6 @@ extension Evaluation {
     guard let scope = node.backupScopes.first(where: { $0.service == name }) else {
       return Set(node.services.flatMap(\.dataDirectories)).sorted().joined(separator: "\n")
     }
-    reportUnsavedMembers(of: node, missingFrom: scope, at: span)
     for other in scope.databases where !other.isPostgreSQL && !other.dataDirectories.isEmpty {
       add(
         Diagnostic(
@@ -22,22 +21,6 @@ extension Evaluation {
     return scope.directories.sorted().joined(separator: "\n")
   }
 
-  /// Warns about each member of a formed cluster that the list lacks only because of the fleet's version.
-  private mutating func reportUnsavedMembers(of node: Node, missingFrom scope: RestoreScope, at span: Span) {
-    let fullScope = node.dataScopes { _ in true }.first { $0.service == scope.service }
-    let job = BackupJob(node).flatMap { $0.service.name.value == scope.service ? $0 : nil }
-    let missing = Set(fullScope?.directories ?? []).subtracting(scope.directories + (job?.skipped ?? []))
-    for member in node.services where !missing.isDisjoint(with: member.dataDirectories) {
-      let upgrade = "set `imagegen: 0.6.0` in fleet.yaml"
-      add(
-        Diagnostic(
-          IntentRules.unkeptDatabase,
-          "this list lacks the directories of \(member.name.value), because its cluster is formed", at: span,
-          help: (job?.hasBuiltinScript == true ? job?.stopAdvice(for: member) ?? upgrade : upgrade)
-            + "; \(member.noDataAdvice)"))
-    }
-  }
-
   /// For the `{state: …}` so far, which are those that the unit gets.
   mutating func checkStatesOfInstances() {
     for span in namedStates where !service.instances.isEmpty {
@@ -46,8 +29,7 @@ extension Evaluation {
           IntentRules.stateOfInstances,
           "each instance of \(service.name.value) has a directory of its own, and cannot write to this one above them",
           at: span,
-          help: "let the program read $STATE_DIRECTORY, or write {env: STATE_DIRECTORY} in its command",
-          severity: context.fleet.compatibility.severity(of: IntentRules.stateOfInstances)))
+          help: "let the program read $STATE_DIRECTORY, or write {env: STATE_DIRECTORY} in its command"))
     }
   }
 }

@@ -32,15 +32,11 @@ extension Evaluation {
       case .option: "use the program's option for a file that contains the secret, if it has one"
       case .header: "remove the header, or use a `command` probe that reads the file"
       }
-    let compatibility = context.fleet.compatibility
-    // Earlier versions did not look into texts.
-    let isNew: Bool = kind == .text && !compatibility.includes(.secretPathsInText)
     add(
       Diagnostic(
         IntentRules.pathAsSecret, "\(name) would get the path of the secret's file, not the secret",
         at: node.span,
-        help: "\(first); if \(name) does take a path, write {\(key.rawValue): \(credential), as-path: true}",
-        severity: isNew ? .warning : compatibility.severity(of: IntentRules.pathAsSecret)))
+        help: "\(first); if \(name) does take a path, write {\(key.rawValue): \(credential), as-path: true}"))
   }
 
   /// The same for the words of a command line: `--password`, then the path.
@@ -137,25 +133,6 @@ extension Evaluation {
         YAMLNode(content: .mapping([YAMLEntry(key: key, keySpan: span, value: value)]), span: span))
         != nil
     }
-  }
-
-  // MARK: Earlier meanings
-
-  /// Early versions wrote whole numbers as numbers and all else as strings, whatever a parameter's type.
-  mutating func checkType(of value: ConfigurationValue, parameter: String, at span: Span) {
-    let types: (today: String, former: String)
-    switch value {
-    case .boolean: types = ("a boolean", "a string")
-    case .text(let text) where Grammar.decimal(text.value) != nil: types = ("a string", "a number")
-    default: return
-    }
-    noteChangedMeaning(
-      "parameter \(parameter) is \(types.today) in this file", formerly: "wrote \(types.former)", at: span)
-  }
-
-  mutating func noteChangedMeaning(_ today: String, formerly: String, at span: Span, edit: String? = nil) {
-    guard !context.fleet.compatibility.includes(.acceptedMergeRules) else { return }
-    add(.changedMeaning(today, formerly: formerly, at: span, edit: edit))
   }
 }
 

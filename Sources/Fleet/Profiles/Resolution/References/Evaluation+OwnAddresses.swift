@@ -31,11 +31,6 @@ extension Evaluation {
     if kind == .port { return .integer(Sourced(Int(port.number.value.value), origin)) }
     if port.isLoopback { return .text(Sourced("127.0.0.1:\(port.number.value)", origin)) }
     if kind == .listen, let wildcard = findWildcardAddress(for: port) {
-      if wildcard == "[::]", port.network == nil, entry.automatic.isEmpty {
-        noteChangedMeaning(
-          "{listen: \(name.value)} is [::] on a node with IPv6", formerly: "wrote 0.0.0.0", at: written.span,
-          edit: "write {address: \(name.value), as: \"0.0.0.0:{port}\"} for IPv4 alone")
-      }
       return .text(Sourced("\(wildcard):\(port.number.value)", origin))
     }
     return requireOwnEndpoint(for: port, at: written.span).map { .text(Sourced($0, origin)) }

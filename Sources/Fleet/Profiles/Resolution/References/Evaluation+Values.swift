@@ -65,13 +65,7 @@ extension Evaluation {
       }
       return .list(values, node.origin)
     case .mapping(let entries):
-      if Reference.isReference(entries), !isQuotedContent(node) {
-        let value = evaluateReference(node)
-        if let value, let name = node[written: ReferenceKeys.parameter]?.scalarText {
-          checkType(of: value, parameter: name, at: node.span)
-        }
-        return value
-      }
+      if Reference.isReference(entries), !isQuotedContent(node) { return evaluateReference(node) }
       reportNearReference(entries)
       var members: [(key: Sourced<String>, value: ConfigurationValue)] = []
       for entry in entries {
@@ -118,11 +112,6 @@ extension Evaluation {
       return evaluateText(node).map { [$0] } ?? []
     }
     guard case .list(let items, _)? = evaluateReference(node) else { return [] }
-    if items.count != 1 {
-      noteChangedMeaning(
-        "this is one argument for each node", formerly: "made one argument of all", at: node.span,
-        edit: "add `join: \" \"` for one argument")
-    }
     return items.compactMap { if case .text(let text) = $0 { text } else { nil } }
   }
 }

@@ -7,12 +7,11 @@ enum StartResolution {
   /// Returns the service's start policy, with how often and how long a new release may fail before the node rolls back.
   static func addLimitsOfNewReleases(in tree: YAMLNode, for evaluation: Evaluation) -> StartPolicy {
     var policy = evaluation.service.start
+    let isMember = isClusterMember(tree, for: evaluation)
     policy.attempts =
-      tree[ServiceKeys.start]?[StartKeys.attempts]?.value
-      ?? (isShortened(by: .fewerStartAttempts, in: tree, for: evaluation) ? 2 : nil)
+      tree[ServiceKeys.start]?[StartKeys.attempts]?.value ?? (isMember ? nil : 2)
     // A profile that states how long the start may take gets all of that time.
-    policy.failsFast =
-      policy.timeout.span == nil && isShortened(by: .fastHealthFailure, in: tree, for: evaluation)
+    policy.failsFast = policy.timeout.span == nil && !isMember
     return policy
   }
 
@@ -31,15 +30,11 @@ enum StartResolution {
     }
   }
 
-  /// Returns whether a version's shorter limit applies. Cluster members are exempt, as they may fail until their peers start.
-  private static func isShortened(
-    by change: Compatibility.Change, in tree: YAMLNode, for evaluation: Evaluation
-  ) -> Bool {
-    guard evaluation.context.fleet.compatibility.includes(change), !tree.contains(ServiceKeys.join),
-      evaluation.service.health.live?.quorum == nil, evaluation.service.health.ready?.quorum == nil
-    else { return false }
-    return !evaluation.context.fleet.groups.values.contains {
-      $0.service.value == evaluation.service.name.value
-    }
+  /// Returns whether the service is a member of a cluster, which may fail until its peers start.
+  private static func isClusterMember(_ tree: YAMLNode, for evaluation: Evaluation) -> Bool {
+    let service = evaluation.service
+    return tree.contains(ServiceKeys.join) || service.health.live?.quorum != nil
+      || service.health.ready?.quorum != nil
+      || evaluation.context.fleet.groups.values.contains { $0.service.value == service.name.value }
   }
 }

@@ -54,7 +54,6 @@ struct CheckCommand: Command {
       profiles: session.profiles, operands: nodeNames, places: session.places,
       takesFleets: true)
     var report = try selection.findings(secrets: session.secrets, out: session.out)
-    report.merge(CompatibilityManual.missingVersionNotes(for: selection.parts, beside: report))
     var sources = selection.registry
     report = session.removingAcceptedFindings(from: report, sources: &sources)
     let count = selection.parts.reduce(0) { $0 + $1.nodes.count }

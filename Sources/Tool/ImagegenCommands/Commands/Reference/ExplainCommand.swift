@@ -136,17 +136,6 @@ struct ExplainCommand: Command {
       "default": key.standard.map { .string($0.replacing("`", with: "")) }, "example": .string(key.snippet),
       "effect": key.effect.map { .string($0.replacing("`", with: "")) },
       "merging": key.merging.map(JSONValue.string),
-      "changes": key.description == CompatibilityManual.key ? versionChanges : nil,
     ])
-  }
-
-  private var versionChanges: JSONValue {
-    .array(
-      CompatibilityManual.entries.map { entry in
-        .object([
-          "since": .string(entry.version.description), "situation": .string(entry.situation),
-          "before": .string(entry.before), "after": .string(entry.after),
-        ])
-      })
   }
 }

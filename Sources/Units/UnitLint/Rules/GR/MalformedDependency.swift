@@ -22,7 +22,7 @@ enum MalformedDependency {
       let (words, problems) = UnitWords.split(item.setting.value, .names)
       if !problems.isEmpty, item.setting.section == .unit, let name = names.last(where: isMalformed) {
         let finding = item.atValue(rule, "'\(name)' is not a unit name", help: "remove the quote")
-        return report.add(item.context.settings.new(finding))
+        return report.add(finding)
       }
       for word in words where isMalformed(word.text) {
         if item.setting.key == .alias, item.unit.dependant(inAlias: word.text) != nil { continue }

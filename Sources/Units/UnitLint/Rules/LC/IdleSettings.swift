@@ -21,7 +21,7 @@ enum IdleSettings {
     example: "[Service]\nExecStart=/bin/a\nType=oneshot\nRuntimeMaxSec=1h",
     instead: "[Service]\nExecStart=/bin/a\nType=oneshot\nTimeoutStartSec=1h")
   static let halfBackoff = Rule(
-    "LC033", "half-of-a-backoff", .error, splitFrom: "LC013", since: "0.3.0",
+    "LC033", "half-of-a-backoff", .error, splitFrom: "LC013",
     finds: "RestartSteps= without RestartMaxDelaySec=, or the other way round.",
     why: "systemd logs a warning and ignores the setting, so the delay between restarts does not grow.",
     example: "[Service]\nExecStart=/bin/a\nRestart=always\nRestartSteps=5",

@@ -63,8 +63,6 @@ enum CommandQuoting {
         || shapes.isSuperset(of: [.quoted, .spaces]) && !shapes.contains(.unclosed),
       case .unbalancedQuote(let at)? = UnitWords.split(item.maskedValue, .paths).problems.last
     else { return }
-    report.add(
-      item.context.settings.new(
-        item.atValue(rule, "unclosed quote", at..<at + 1, help: "close it, or remove it")))
+    report.add(item.atValue(rule, "unclosed quote", at..<at + 1, help: "close it, or remove it"))
   }
 }

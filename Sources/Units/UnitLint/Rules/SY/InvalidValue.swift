@@ -57,14 +57,13 @@ enum InvalidValue {
       let wanted: String? =
         ValueGrammar.expectation(kind, name, read) ?? NamedValues.expectation(kind, name, read)
         ?? CompoundValues.expectation(name, read)
-      guard let wanted else { return unlikeSamples(kind, item) ?? checkStrictly(read, of: item) }
-      let finding = item.atValue(rule, "\(name)= does not accept '\(value)'", help: "write \(wanted)")
-      return item.context.settings.new(finding, if: value.utf8.dropLast().contains(UInt8(ascii: "%")))
+      guard let wanted else { return unlikeSamples(kind, item) ?? checkRange(read, of: item) }
+      return item.atValue(rule, "\(name)= does not accept '\(value)'", help: "write \(wanted)")
     }
   }
 
-  /// Finds the mistakes that are only warnings in older fleets, given the value with its specifiers expanded.
-  private static func checkStrictly(_ expanded: String, of item: SettingCase) -> Diagnostic? {
+  /// Finds a wrong percentage or socket address, given the value with its specifiers expanded.
+  private static func checkRange(_ expanded: String, of item: SettingCase) -> Diagnostic? {
     let name = item.setting.name
     let expectation: String
     if Percentage.isAccepted(expanded, by: name) == false {
@@ -74,9 +73,8 @@ enum InvalidValue {
     } else {
       return nil
     }
-    let finding = item.atValue(
+    return item.atValue(
       rule, "\(name)= does not accept '\(item.setting.value)'", help: "write \(expectation)")
-    return item.context.settings.new(finding, since: .stricterValueChecks)
   }
 
   /// The first version, from the one that the unit is for, in which the value is one of the directive's choices.
@@ -99,8 +97,7 @@ enum InvalidValue {
       !CompoundValues.knows(name), name != "Timestamping",
       let grammar = item.grammar, let flaw = grammar.flaw(in: value)
     else { return nil }
-    return item.context.settings.new(
-      item.atValue(rule, "\(name)= does not accept '\(value)'", help: flaw.help ?? grammar.help))
+    return item.atValue(rule, "\(name)= does not accept '\(value)'", help: flaw.help ?? grammar.help)
   }
 
   private static let sampledKinds: Set<DirectiveKind> = [
@@ -143,12 +140,10 @@ enum InvalidValue {
     else { return nil }
     let all = grammar.choices
     let meant = SpellingHints.nearest(to: value, among: all)
-    let finding = item.atValue(
+    return item.atValue(
       rule, "\(item.setting.name)= does not accept '\(value)'",
       help: meant.map { "did you mean \($0)?" } ?? "use one of \(all.joined(separator: ", "))",
       fix: meant.flatMap { item.replacing(0..<value.utf8.count, by: $0, .unsafe) })
-    let isNew = kind == .other && item.directive?.since ?? 0 > 252 || value.utf8.contains(UInt8(ascii: "%"))
-    return item.context.settings.new(finding, if: isNew)
   }
 
   /// `private:NAME` and `yes:NAME` set a host name as well (systemd.exec(5)).

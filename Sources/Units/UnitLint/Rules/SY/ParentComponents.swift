@@ -5,7 +5,7 @@ import UnitGraphs
 /// SY049 finds `..` in the paths that systemd requires to be normalised.
 enum ParentComponents {
   static let rule: Rule = .init(
-    "SY049", "parent-in-path", .error, since: "0.5.0",
+    "SY049", "parent-in-path", .error,
     finds: "An absolute path with `..` in a setting other than a command.",
     why:
       "systemd ignores the path. If it is the service's working or root directory, systemd refuses the unit.",

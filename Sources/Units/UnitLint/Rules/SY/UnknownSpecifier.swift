@@ -35,9 +35,7 @@ public enum UnknownSpecifier {
           help: "write %%\(letter) for the literal text",
           fix: item.replacing(
             offset..<offset + 1, by: "%%", mayBePlaceholder || hasSpecifier ? .unsafe : item.setting.mending))
-        // With one in a command, the unit has never started.
-        let isNew = kind != .exec && (letter.isNumber || !kind.expandsSpecifiers)
-        report.add(item.context.settings.new(finding, if: isNew))
+        report.add(finding)
       }
     })
 

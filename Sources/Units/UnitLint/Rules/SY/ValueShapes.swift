@@ -153,14 +153,13 @@ enum ValueShapes {
   static let emptyRule = UnitRule(
     empty, traits: [.wasWarning],
     .setting { item, report in
-      guard item.setting.value.isEmpty, let kind = item.setting.kind,
+      guard item.setting.value.isEmpty, item.setting.kind != nil,
         item.grammar?.shapes.contains(.empty) == false
       else { return }
       let finding = item.atName(
         empty, "\(item.setting.name)= cannot be empty; this line has no effect",
         help: "set a value, or remove the line")
-      let former: [DirectiveKind] = [.servicetype, .servicerestart, .access, .serviceexittype, .timeoutmode]
-      report.add(item.context.settings.new(finding, if: !former.contains(kind)))
+      report.add(finding)
     })
 
   static let typographicRule = UnitRule(

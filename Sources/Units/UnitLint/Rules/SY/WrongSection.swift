@@ -45,7 +45,7 @@ enum WrongSection {
           }
             ?? "remove the line: \(item.unit.name.type.rawValue) units do not support it",
         fix: fits ? item.move(to: home) : nil)
-      report.add(item.context.settings.new(finding, if: isStartLimit, since: .misplacedStartLimits))
+      report.add(finding)
     })
 
   /// What people mean who take a directive from another type of unit.

@@ -89,7 +89,7 @@ enum Triggers {
     })
 
   static let secondUnit = Rule(
-    "TI020", "second-unit-to-trigger", .error, since: "0.3.0",
+    "TI020", "second-unit-to-trigger", .error,
     finds: "A second Unit= in a timer or a path unit, also in a drop-in.",
     why: "systemd keeps the first, and ignores this one.",
     example: "# a.timer\n[Timer]\nOnCalendar=daily\nUnit=a.service\nUnit=b.service",

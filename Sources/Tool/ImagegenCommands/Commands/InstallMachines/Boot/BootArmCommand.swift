@@ -32,7 +32,7 @@ struct BootArmCommand: Command {
       .allowKey, Options.again,
       .yes.withHelp("arm without asking"),
       .interrupt.withHelp("arm voters although this group may lose its quorum and its data"),
-    ] + WipeOptions.specs(defaultExpiry: "never, but 1d for a fleet of imagegen 0.4.0 or later")
+    ] + WipeOptions.specs(defaultExpiry: "1d")
 
   private static let mebibyte: UInt64 = 1 << 20
   private static let gibibyte: UInt64 = 1 << 30
@@ -65,17 +65,8 @@ struct BootArmCommand: Command {
   private func confirmWipe(of machines: [ArmedMachine]) -> Bool {
     let confirmation = Confirmation(
       question: "Wipe \(machines.count == 1 ? "this machine" : "these \(machines.count) machines")?",
-      consent: consent, declinedStatus: .findings,
-      whenUnattended: .wipe(requiresYes: machines.contains(where: \.isStrict)))
-    let decision = confirmation.request {
-      Console.say(Self.planText(for: machines))
-      if wipe.expiry == nil, machines.contains(where: { $0.expiry == nil }) {
-        Console.warn(
-          "the pending installation never expires; add --expires 1d, which is the default from `imagegen: 0.4.0`"
-        )
-      }
-    }
-    return decision.isAccepted
+      consent: consent, declinedStatus: .findings, isWipe: true)
+    return confirmation.request { Console.say(Self.planText(for: machines)) }.isAccepted
   }
 
   /// Returns the text that says which disks may be wiped, and until when.
@@ -94,11 +85,9 @@ struct BootArmCommand: Command {
     if !unattended.isEmpty {
       text += "Debian is installed without further confirmation on: \(unattended.joined(separator: ", "))\n"
     }
-    let withoutExpiry = machines.filter { $0.expiry == nil }.map(\.name)
     if let expiry = machines.compactMap(\.expiry).first {
       text +=
         "Armed until \(Timestamp(secondsSince1970: expiry).text). After that, no disk is wiped without confirmation.\n"
-      if !withoutExpiry.isEmpty { text += "Armed without expiry: \(withoutExpiry.joined(separator: ", "))\n" }
     }
     return text
   }
