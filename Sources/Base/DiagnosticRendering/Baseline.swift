@@ -128,7 +128,7 @@ public struct Baseline: Sendable {
       let file: String = finding.span.map { name($0.source) } ?? ""
       // A baseline may be older than the split of a rule.
       var former: Diagnostic = finding
-      former.code = finding.formerCode ?? finding.code
+      former.code = Self.formerCode(of: finding)
       let known: Entry? = [
         Entry(file: file, code: finding.code, fingerprint: fingerprints.next(finding)),
         Entry(file: file, code: former.code, fingerprint: formerPrints.next(former)),

@@ -56,8 +56,6 @@ public struct Fix: Hashable, Sendable {
 public struct Diagnostic: Error, Hashable, Sendable {
   /// The rule's code.
   public var code: Code
-  /// The code that the rule was split from.
-  public var formerCode: Code?
   /// The rule's name.
   public var name: String
   /// How bad it is.
@@ -92,7 +90,6 @@ public struct Diagnostic: Error, Hashable, Sendable {
     severity: Severity? = nil, fix: Fix? = nil, unit: String? = nil, node: String? = nil
   ) {
     self.code = rule.code
-    self.formerCode = rule.splitFrom
     self.name = rule.name
     self.severity = severity ?? rule.severity
     stopsOnlyReleases = rule.stopsOnlyReleases && self.severity == .error

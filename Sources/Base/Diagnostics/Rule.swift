@@ -59,8 +59,6 @@ public struct Rule: Hashable, Sendable {
   public let name: String
   /// What a finding weighs unless the check says otherwise.
   public let severity: Severity
-  /// The rule that used to find this too. Settings, comments and baselines with its code also mean this one.
-  public let splitFrom: Code?
   /// Whether its errors leave the profile understood in full. See `Diagnostic.stopsOnlyReleases`.
   public let stopsOnlyReleases: Bool
   /// What has to be known beyond the file for the rule to run.
@@ -78,12 +76,11 @@ public struct Rule: Hashable, Sendable {
 
   /// Makes a rule with its manual.
   public init(
-    _ code: StaticString, _ name: String, _ severity: Severity = .error, splitFrom: StaticString? = nil,
+    _ code: StaticString, _ name: String, _ severity: Severity = .error,
     stopsOnlyReleases: Bool = false, needs: Need? = nil, finds: String, why: String,
     example: String, instead: String,
     ignoreWhen: String = ""
   ) {
-    self.splitFrom = splitFrom.map { Code($0) }
     self.stopsOnlyReleases = stopsOnlyReleases
     self.needs = needs
     self.code = Code(code)

@@ -28,9 +28,6 @@ public struct ManualEntry: Sendable {
     if UnitLintRules.tastes.contains(rule.code) {
       add("On request", "Outside a fleet, lint shows it only if you select it or give it a severity.")
     }
-    if let former = rule.splitFrom {
-      add("Split from", "\(former), which in settings, comments and baselines also means this rule.")
-    }
   }
 
   public init(_ key: ProfileKey) {

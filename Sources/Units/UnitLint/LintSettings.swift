@@ -39,8 +39,7 @@ public struct LintSettings: Sendable {
 
   /// Whether a rule is switched on.
   public func isReported(_ code: Code) -> Bool {
-    let former: Code? = UnitLintRules.formerCodes[code]
-    let isNamed: (String) -> Bool = { Code.isNamed(code, former, by: $0) }
+    let isNamed: (String) -> Bool = code.isNamed(by:)
     return (selected.isEmpty || selected.contains(where: isNamed)) && !ignored.contains(where: isNamed)
   }
 
@@ -71,14 +70,8 @@ public struct LintSettings: Sendable {
 }
 
 extension Code {
-  /// Whether a code or a family in a setting means a rule. A code also means the rules that were split from it.
-  static func isNamed(_ code: Code, _ former: Code?, by word: String) -> Bool {
-    code.description.hasPrefix(word) || former?.description == word
-  }
-}
-
-extension Diagnostic {
-  public func isNamed(by word: String) -> Bool { Code.isNamed(code, formerCode, by: word) }
+  /// Whether a code or a family in a setting means this rule.
+  public func isNamed(by word: String) -> Bool { description.hasPrefix(word) }
 }
 
 /// What is linted: the units of one host, and which of their files findings are wanted for.

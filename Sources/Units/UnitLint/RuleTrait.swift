@@ -29,8 +29,6 @@ extension UnitRule {
 
     /// systemd starts the unit without a word of its sandbox.
     case dropsWord
-    /// `severities: former` keeps the rule's errors as warnings.
-    case wasWarning
   }
 
   /// Whether the rule finds that something is missing, which a file that was not read may have.

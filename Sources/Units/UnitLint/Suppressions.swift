@@ -39,7 +39,7 @@ struct Suppressions {
     var kept = Report()
     for finding in findings {
       if let unit = finding.unit,
-        byUnit[unit]?.contains(where: { finding.isNamed(by: $0.description) }) == true
+        byUnit[unit]?.contains(where: { finding.code.isNamed(by: $0.description) }) == true
       {
         continue
       }
@@ -123,7 +123,7 @@ struct Suppressions {
     guard let span = finding.span else { return false }
     var isTaken = false
     for index in items.indices where items[index].range.contains(Int(span.start)) {
-      for (which, code) in items[index].codes.enumerated() where finding.isNamed(by: code) {
+      for (which, code) in items[index].codes.enumerated() where finding.code.isNamed(by: code) {
         items[index].isUsed[which] = true
         isTaken = true
       }

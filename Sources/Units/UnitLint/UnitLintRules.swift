@@ -5,18 +5,11 @@ public enum UnitLintRules {
   /// Their manuals, each code once, in order of code.
   public static let all: [Rule] = byCode.values.map(\.rule).sorted { $0.code < $1.code }
 
-  /// The errors that `severities: former` keeps as warnings.
-  public static let formerWarnings: [Code] = rules.filter { $0.traits.contains(.wasWarning) }.flatMap(\.rules)
-    .filter { $0.severity == .error }.map(\.code).sorted()
-
   /// Each rule with the check that reports it.
   static let byCode: [Code: (rule: Rule, entry: UnitRule)] = Dictionary(
     rules.map { ($0.rule.code, ($0.rule, $0)) }
       + rules.flatMap { entry in entry.splits.map { ($0.code, ($0, entry)) } }
   ) { first, _ in first }
-
-  /// For a rule that was split from another, the code of that one. A look into `byCode` would copy two manuals.
-  static let formerCodes: [Code: Code] = byCode.compactMapValues { $0.rule.splitFrom }
 
   static let rules: [UnitRule] =
     syntax + graph + install + commands + lifeCycle + variables + security + templates + dropIns

@@ -18,10 +18,10 @@ class Tastes(LintCase):
 
     def test_what_ignores_a_quiet_finding_is_not_unused(self):
         for code, unit, other in [("LC001", RESTARTS, "a"), ("GR024", WAITS, "a"), ("GR024", WAITS, "b")]:
-            for files in [
-                {}, {"a/web.service": f"# imagegen: ignore-file[{code}]\n{unit}"},
-                {".imagegen.yaml": f"lint: {{ignore-in: {{'a/*': [{code}]}}}}\n"},
-            ]:
+            ignores = [{"a/web.service": f"# imagegen: ignore-file[{code}]\n{unit}"},
+                       {".imagegen.yaml": f"lint: {{ignore-in: {{'a/*': [{code}]}}}}\n"}]
+            # Beside the other unit, GR024 becomes GR057, which only a baseline takes for the same finding.
+            for files in [{}] + (ignores if code == "LC001" else []):
                 self.write({"a/web.service": unit, **files})
                 self.imagegen("lint", ".", "--select", code, "--baseline", "known.json", "--write-baseline")
                 self.assertEqual(code in (self.top / "known.json").read_text(), not files)

@@ -5,11 +5,6 @@ internal import YAMLSources
 
 /// What `.imagegen.yaml` says to the linter. Read as strictly as profiles are, and reported on alike.
 public struct LintConfiguration: Sendable {
-  /// Which severities findings have.
-  public enum Severities: String, CaseIterable, Sendable {
-    case current, former
-  }
-
   /// What `severity` may make of a rule.
   public enum Weight: String, CaseIterable, Sendable {
     case off, note, warning, error
@@ -36,8 +31,6 @@ public struct LintConfiguration: Sendable {
   public var exceptions: [Exception] = []
   /// The findings that fail the run.
   public var failOn: FailureLevel?
-  /// Where it says `severities: former`.
-  public var formerSeverities: Span?
   /// By code.
   public var weights: [(rule: Sourced<String>, weight: Weight)] = []
   public var placeholders: [String] = []
@@ -85,7 +78,6 @@ public struct LintConfiguration: Sendable {
       }
     }
     configuration.failOn = lint[LintKeys.failOn]?.value
-    configuration.formerSeverities = lint[LintKeys.severities].flatMap { $0.value == .former ? $0.span : nil }
     configuration.weights = lint.section(LintKeys.severity).entries.compactMap { entry in
       entry.value.value(as: LintKeys.weight).map { (Sourced(entry.key, entry.origin), $0.value) }
     }

@@ -48,6 +48,6 @@ struct FindingFilter {
   }
 
   private func isIgnored(_ finding: Diagnostic) -> Bool {
-    run.setup.settings.ignored.contains(where: finding.isNamed) || run.hasException(for: finding)
+    run.setup.settings.ignored.contains(where: finding.code.isNamed) || run.hasException(for: finding)
   }
 }

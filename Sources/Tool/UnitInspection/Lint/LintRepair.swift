@@ -54,7 +54,7 @@ struct LintRepair {
   }
 
   private func wanted(_ found: Report) -> [Diagnostic] {
-    found.sorted.filter { $0.severity > .note || named.contains(where: $0.isNamed) }
+    found.sorted.filter { $0.severity > .note || named.contains(where: $0.code.isNamed) }
       .filter { finding in finding.fix?.edits.allSatisfy { files?.contains($0.span.source) ?? true } ?? false
       }
   }

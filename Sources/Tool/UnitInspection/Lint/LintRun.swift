@@ -114,7 +114,7 @@ private final class Matches {
     var isCovered = false
     for (index, exception) in exceptions.enumerated() {
       for (number, rule) in exception.rules.enumerated()
-      where (rule.value == LintConfiguration.everyRule || finding.isNamed(by: rule.value))
+      where (rule.value == LintConfiguration.everyRule || finding.code.isNamed(by: rule.value))
         && exception.pattern.matches(name)
       {
         used[index][number] = true

@@ -44,7 +44,9 @@ struct LintSetup {
     settings.isInstalled = units.root != nil && units.paths.isEmpty
     settings.reportsHardening = request.showsSecurity
     for word in request.selected + request.ignored where !Self.isKnown(word) {
-      throw .usage("no rule or rule family named \(word)", help: "families: " + Self.families)
+      throw .usage(
+        "no rule or rule family named \(word)",
+        help: "correct or remove it; the families are " + Self.families)
     }
     if let level = request.failOn { failOn = level }
     if let version = request.systemdVersion { target(version) }
@@ -146,14 +148,6 @@ struct LintSetup {
   }
 
   private mutating func weigh(by configuration: LintConfiguration) {
-    if let span = configuration.formerSeverities {
-      for code in UnitLintRules.formerWarnings { settings.severities[code] = .warning }
-      report.add(
-        Diagnostic(
-          LintRunRules.formerSeverities, "`severities: former` keeps lines that systemd drops as warnings",
-          at: span,
-          help: "remove it, and name the rules that are to be warnings: severity: {SY001: warning}"))
-    }
     for (rule, weight) in configuration.weights {
       guard let code = Code(parsing: known([rule])[0]) else { continue }
       settings.severities[code] = Severity(rawValue: weight.rawValue)
@@ -167,7 +161,7 @@ struct LintSetup {
     for finding in report.diagnostics {
       if finding.severity == .error {
         kept.add(finding)
-      } else if !settings.ignored.contains(where: finding.isNamed) {
+      } else if !settings.ignored.contains(where: finding.code.isNamed) {
         kept.add(settings.weighed(finding, of: nil))
       }
     }
@@ -180,7 +174,7 @@ struct LintSetup {
       report.add(
         Diagnostic(
           LintRunRules.unknownRule, "no rule or rule family named \(word.value)", at: word.span,
-          help: "families: " + Self.families))
+          help: "correct or remove it; the families are " + Self.families))
     }
     return words.map(\.value)
   }

@@ -6,7 +6,7 @@ enum LintKeys {
   static let schema: ObjectSchema = .init(
     "the linter's settings",
     keys: [
-      select, ignore, ignoreIn, failOn, severity, placeholders, installedAs, severities, systemdVersion,
+      select, ignore, ignoreIn, failOn, severity, placeholders, installedAs, systemdVersion,
       baseline,
     ])
 
@@ -43,11 +43,6 @@ enum LintKeys {
     "installed-as", type: .map(key: source, value: .scalar(installedName)),
     summary: "Files that are installed under another name, as a unit or as a drop-in.",
     example: "{files/data.mount: srv-data.mount}")
-
-  static let severities: Key<LintConfiguration.Severities> = .init(
-    "severities", type: Grammar.cases(),
-    summary: "With `former`, a line that systemd drops is a warning. Use `severity` instead.",
-    defaultDescription: "`current`", example: "former")
 
   static let systemdVersion: Key<Int> = .init(
     "systemd-version",

@@ -109,7 +109,6 @@ struct ExplainCommand: Command {
       "instead": .string(rule.instead),
       "ignoreWhen": rule.ignoreWhen.isEmpty ? nil : .string(rule.ignoreWhen),
       "needs": rule.needs == .root ? .string("root") : nil,
-      "splitFrom": rule.splitFrom.map { .string($0.description) },
     ])
   }
 

@@ -12,7 +12,7 @@ enum DropInFiles {
     instead: "# getty.service\n[Service]\nExecStart=/bin/a\n# getty.service.d/x.conf\n[Service]\nNice=5",
     ignoreWhen: "The unit comes from a package that is not installed here.")
   static let absent = Rule(
-    "DR010", "drop-in-for-absent-unit", .note, splitFrom: "DR001",
+    "DR010", "drop-in-for-absent-unit", .note,
     finds: "A drop-in directory for a unit that the system lacks, and that resembles none of its units.",
     why: "systemd reads the files only once the unit is installed.",
     example: "# web.service.d/x.conf\n[Service]\nNice=5",

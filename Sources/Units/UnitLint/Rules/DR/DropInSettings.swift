@@ -12,7 +12,7 @@ enum DropInSettings {
       "# a.service\n[Unit]\nAfter=b.service\n[Service]\nExecStart=/bin/a\n# a.service.d/x.conf\n[Unit]\nAfter=",
     instead: "# a.service\n[Service]\nExecStart=/bin/a\n# a.service.d/x.conf\n[Unit]\nAfter=c.service")
   static let empty = Rule(
-    "DR011", "empty-dependency", .note, splitFrom: "DR004",
+    "DR011", "empty-dependency", .note,
     finds: "An empty assignment to a dependency that the unit does not have.",
     why: "The line has no effect.",
     example: "[Unit]\nWants=\n[Service]\nExecStart=/bin/a\n",

@@ -72,7 +72,7 @@ enum Credentials {
     })
 
   static let badNameRule = UnitRule(
-    badName, traits: [.judgesValue, .wasWarning],
+    badName, traits: [.judgesValue],
     .settings(of: [.passEnvironment, .unsetEnvironment]) { item, report in
       for word in UnitWords.split(item.setting.value, .command).words
       where !word.text.utf8.contains(UInt8(ascii: ",")) {

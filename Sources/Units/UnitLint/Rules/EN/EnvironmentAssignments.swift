@@ -20,7 +20,7 @@ enum EnvironmentAssignments {
     instead: "[Service]\nEnvironment=APP_PORT=80\nExecStart=/bin/true")
 
   static let unquotedRule = UnitRule(
-    unquoted, traits: [.judgesValue, .wasWarning],
+    unquoted, traits: [.judgesValue],
     .settings(of: [.environment]) { item, report in
       let words = UnitWords.split(item.setting.value, .command).words
       guard let first = words.firstIndex(where: { !$0.text.utf8.contains(UInt8(ascii: "=")) }) else { return }
@@ -43,7 +43,7 @@ enum EnvironmentAssignments {
     })
 
   static let badNameRule = UnitRule(
-    badName, traits: [.judgesValue, .wasWarning],
+    badName, traits: [.judgesValue],
     .settings(of: [.environment]) { item, report in
       for word in UnitWords.split(item.setting.value, .command).words {
         guard let equals = word.text.utf8.firstIndex(of: UInt8(ascii: "=")),

@@ -20,7 +20,7 @@ enum EnvironmentRules {
     example: "[Service]\nEnvironment=PORT=80\nExecStart=/bin/serverd --port ${PROT}",
     instead: "[Service]\nEnvironment=PORT=80\nExecStart=/bin/serverd --port ${PORT}")
   static let optional = Rule(
-    "EN025", "variable-may-be-unset", .note, splitFrom: "EN002",
+    "EN025", "variable-may-be-unset", .note,
     finds: "A variable in a command line that only an administrator or an optional file may set.",
     why: "While it is not set, systemd replaces it with an empty argument, or with none.",
     example: "[Service]\nEnvironmentFile=-/etc/default/app\nExecStart=/bin/serverd --port ${PORT}",

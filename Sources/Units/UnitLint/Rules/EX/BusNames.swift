@@ -14,7 +14,7 @@ enum BusNames {
     instead: "[Service]\nType=dbus\nBusName=org.example.App\nExecStart=/bin/serverd")
 
   static let shared = Rule(
-    "EX060", "shared-bus-name", .warning, splitFrom: "EX013",
+    "EX060", "shared-bus-name", .warning,
     finds: "Two services with the same BusName=.",
     why: "Where both are installed, systemd refuses the second one.",
     example: pair("org.a"), instead: pair("org.b"), ignoreWhen: "Only one of the two is installed.")

@@ -24,7 +24,7 @@ enum Preparations {
     example: "[Service]\nExecStartPre=/bin/mkdir -p /run/app\nExecStart=/bin/serverd",
     instead: "[Service]\nRuntimeDirectory=app\nExecStart=/bin/serverd")
   static let confined = Rule(
-    "EX062", "directory-made-in-sandbox", .warning, splitFrom: "EX039",
+    "EX062", "directory-made-in-sandbox", .warning,
     finds: "mkdir in ExecStartPre= for a path that ReadWritePaths= or ReadOnlyPaths= needs.",
     why: """
       systemd sets up the sandbox before the command runs. Unless the path exists already, the start fails \
@@ -35,7 +35,7 @@ enum Preparations {
     instead: "[Service]\nCacheDirectory=app\nExecStart=/bin/serverd",
     ignoreWhen: "The package creates the directory too.")
   static let forbidden = Rule(
-    "EX061", "directory-without-permission", .warning, splitFrom: "EX039",
+    "EX061", "directory-without-permission", .warning,
     finds: "mkdir in ExecStartPre= for a directory in /run, in a service with User=.",
     why: "Only root may create it, so the command fails and the service does not start.",
     example: "[Service]\nUser=app\nExecStartPre=/bin/mkdir -p /run/app\nExecStart=/bin/serverd",

@@ -14,7 +14,7 @@ enum ProgramFiles {
     instead: "[Service]\nExecStart=/opt/known/server",
     ignoreWhen: "Another unit or command installs the program before the service starts.")
   static let conditional = Rule(
-    "EX063", "program-missing-behind-condition", .warning, splitFrom: "EX001",
+    "EX063", "program-missing-behind-condition", .warning,
     finds: "A missing program in a unit with a condition that does not test for it.",
     why: "The service fails with 203/EXEC whenever the condition holds.",
     example: "[Unit]\nConditionVirtualization=kvm\n[Service]\nExecStart=/opt/known/missing",

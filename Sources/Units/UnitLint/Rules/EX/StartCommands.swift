@@ -23,7 +23,7 @@ enum StartCommands {
       "# a.service\n[Service]\nExecStart=/bin/a\n# a.service.d/override.conf\n[Service]\nExecStart=\nExecStart=/bin/b"
   )
   static let repeated = Rule(
-    "EX064", "drop-in-repeats-start-command", .warning, splitFrom: "EX007",
+    "EX064", "drop-in-repeats-start-command", .warning,
     finds: """
       A drop-in that runs the program of a unit that was not read, without resetting ExecStart= first.
       """,

@@ -34,7 +34,7 @@ enum StopCommands {
       "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/setup up\nExecStop=/bin/setup down",
     ignoreWhen: "The command cleans up after each run.")
   static let asleep = Rule(
-    "EX065", "stop-command-before-sleep", .warning, splitFrom: "EX042",
+    "EX065", "stop-command-before-sleep", .warning,
     finds: "ExecStop= in a oneshot that sleep.target wants, without RemainAfterExit=yes.",
     why: "The stop command runs before the machine sleeps, not after it wakes up.",
     example:

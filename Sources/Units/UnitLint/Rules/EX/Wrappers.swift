@@ -27,7 +27,7 @@ enum Wrappers {
     instead: "[Service]\nType=oneshot\nExecStart=/usr/bin/systemctl --no-block restart other.service",
     ignoreWhen: "The unit's purpose is to control others, and none of them is ordered against it.")
   static let ownJob = Rule(
-    "EX066", "systemctl-on-own-unit", .warning, splitFrom: "EX030",
+    "EX066", "systemctl-on-own-unit", .warning,
     finds: "A command that runs systemctl start, stop or restart for its own unit and waits for the result.",
     why: "The job waits for the command, and the command for the job, until a timeout ends both.",
     example: "[Service]\nExecStart=/bin/a\nExecStopPost=/bin/systemctl start %n",
@@ -44,7 +44,7 @@ enum Wrappers {
     instead: "[Service]\nExecStart=/bin/serverd",
     ignoreWhen: "You mean processes outside the service.")
   static let killsInstances = Rule(
-    "EX067", "kill-of-other-instances", .warning, splitFrom: "EX031",
+    "EX067", "kill-of-other-instances", .warning,
     finds: "killall or pkill in the stop command of a template whose instances have the same user.",
     why: "Stopping one instance kills the processes of all others.",
     example: "# a@.service\n[Service]\nExecStart=/bin/a %i\nExecStop=/usr/bin/killall a",
@@ -66,7 +66,7 @@ enum Wrappers {
     example: "[Service]\nExecStart=/usr/bin/docker run -it app:1",
     instead: "[Service]\nExecStart=/usr/bin/docker run app:1")
   static let colours = Rule(
-    "EX068", "terminal-without-input", .note, splitFrom: "EX033",
+    "EX068", "terminal-without-input", .note,
     finds: "docker run or podman run with -t, but without -i, in a service.",
     why: "The program sees a terminal, and may write control characters to the log.",
     example: "[Service]\nExecStart=/usr/bin/docker run -t app:1",

@@ -19,7 +19,7 @@ enum EarlyShutdown {
       + commands,
     ignoreWhen: "The service is short-lived, or must run until the very end.")
   static let idle = Rule(
-    "GR052", "killed-at-shutdown", .note, splitFrom: "GR037",
+    "GR052", "killed-at-shutdown", .note,
     finds: """
       A service with DefaultDependencies=no that no shutdown stops, and that has no stop command or files \
       of its own.

@@ -5,7 +5,7 @@ internal import UnitGraphs
 /// GR058
 enum LaterCycles {
   static let rule: Rule = .init(
-    "GR058", "ordering-cycle-after-boot", .warning, splitFrom: "GR006",
+    "GR058", "ordering-cycle-after-boot", .warning,
     finds: """
       An ordering cycle that no boot runs into, but a shutdown, a sleep, a login or another event on a running host \
       does.
@@ -44,8 +44,6 @@ enum LaterCycles {
         else { continue }
         finding.message += "; this assumes " + text.assumption
         if let packages = later.packages { finding.message += ", and " + packages.assumption }
-        // A project that fails for the note must not pass once the same cycle is known to occur.
-        if context.settings.severities[OrderingCycleRules.latent.code] == .error { finding.severity = .error }
         report.add(finding)
       }
     })

@@ -24,7 +24,7 @@ enum MissingUnits {
       + "# exporter.service\n[Service]\nExecStart=/bin/true",
     ignoreWhen: "The unit is optional and comes from a package that may be missing.")
   static let absent = Rule(
-    "GR053", "wanted-unit-absent", .note, splitFrom: "GR011",
+    "GR053", "wanted-unit-absent", .note,
     finds: "A unit in Wants= that the system lacks, and that resembles none of its units.",
     why: "systemd silently continues without it.",
     example: "[Unit]\nWants=exporter.service\n[Service]\nExecStart=/bin/a\n",
@@ -40,7 +40,7 @@ enum MissingUnits {
     instead: "[Unit]\nAfter=network.target\n[Service]\nExecStart=/bin/true",
     ignoreWhen: "Both units exist, but on different hosts.")
   static let unknown = Rule(
-    "GR054", "order-on-absent-unit", .note, splitFrom: "GR012",
+    "GR054", "order-on-absent-unit", .note,
     finds: """
       A unit in Before= or After= that is missing and resembles one of the project's. In a user's unit: a \
       target that only the system has, such as network-online.target.

@@ -16,7 +16,7 @@ enum NetworkOnline {
       "[Unit]\nWants=network-online.target\nAfter=network-online.target\n[Service]\nExecStart=/bin/true")
 
   static let leftToOthers = Rule(
-    "GR057", "network-online-left-to-others", .note, splitFrom: "GR024",
+    "GR057", "network-online-left-to-others", .note,
     finds: "After=network-online.target in a unit that relies on another one to pull the target in.",
     why: "If the other unit is disabled or changed, this one no longer waits for the network.",
     example: enabled + notPulledIn.example, instead: enabled + notPulledIn.instead)

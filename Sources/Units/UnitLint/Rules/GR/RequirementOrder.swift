@@ -26,7 +26,7 @@ enum RequirementOrder {
       "[Unit]\nRequisite=database.service\nAfter=database.service\n[Service]\nExecStart=/bin/a\n# database.service\n[Service]\nExecStart=/bin/a\n"
   )
   static let bound = Rule(
-    "GR055", "bound-without-order", .note, splitFrom: "GR021",
+    "GR055", "bound-without-order", .note,
     finds: "BindsTo= without Before= or After=.",
     why: "This unit may start before the other one, and notice its end too late.",
     example:

@@ -12,7 +12,7 @@ enum InstallSection {
     example: "[Service]\nExecStart=/bin/a\n[Install]\nWantedBy=multi-user",
     instead: "[Service]\nExecStart=/bin/a\n[Install]\nWantedBy=multi-user.target")
   static let absent = Rule(
-    "IN016", "wanted-by-absent-unit", .warning, splitFrom: "IN006",
+    "IN016", "wanted-by-absent-unit", .warning,
     finds: "A unit in WantedBy=, RequiredBy= or UpheldBy= that is missing, and is not a target of the boot.",
     why: "Enabling the unit creates a link with no effect, so the unit never starts.",
     example: "[Service]\nExecStart=/bin/a\n[Install]\nWantedBy=database.service",
@@ -28,7 +28,7 @@ enum InstallSection {
     instead: "[Service]\nExecStart=/bin/a\n[Install]\nWantedBy=multi-user.target",
     ignoreWhen: "The service itself detects whether the network is online.")
   static let general = Rule(
-    "IN017", "wanted-by-general-target", .note, splitFrom: "IN007",
+    "IN017", "wanted-by-general-target", .note,
     finds: """
       default.target or basic.target in WantedBy= of a service of the system, or a network target that it starts after.
       """,
@@ -78,7 +78,7 @@ enum InstallSection {
 
   static let rules = [
     UnitRule(
-      target, splits: [absent], traits: [.judgesValue, .wasWarning],
+      target, splits: [absent], traits: [.judgesValue],
       .settings(of: [.wantedBy, .requiredBy, .upheldBy], checkTarget)),
     UnitRule(
       unusual, splits: [general], .settings(of: [.wantedBy], checkUnusual)),

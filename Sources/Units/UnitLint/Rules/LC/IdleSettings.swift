@@ -15,13 +15,13 @@ enum IdleSettings {
     example: "[Service]\nExecStart=/bin/serverd\nRestartSec=5s",
     instead: "[Service]\nExecStart=/bin/serverd\nRestart=always\nRestartSec=5s")
   static let limit = Rule(
-    "LC030", "oneshot-without-limit", .warning, splitFrom: "LC013",
+    "LC030", "oneshot-without-limit", .warning,
     finds: "RuntimeMaxSec= or WatchdogSec= in a oneshot without TimeoutStartSec=.",
     why: "systemd applies neither to a oneshot, so a job that hangs runs forever.",
     example: "[Service]\nExecStart=/bin/a\nType=oneshot\nRuntimeMaxSec=1h",
     instead: "[Service]\nExecStart=/bin/a\nType=oneshot\nTimeoutStartSec=1h")
   static let halfBackoff = Rule(
-    "LC033", "half-of-a-backoff", .error, splitFrom: "LC013",
+    "LC033", "half-of-a-backoff", .error,
     finds: "RestartSteps= without RestartMaxDelaySec=, or the other way round.",
     why: "systemd logs a warning and ignores the setting, so the delay between restarts does not grow.",
     example: "[Service]\nExecStart=/bin/a\nRestart=always\nRestartSteps=5",

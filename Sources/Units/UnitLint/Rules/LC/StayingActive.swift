@@ -26,7 +26,7 @@ enum StayingActive {
     instead: "[Service]\nType=notify\nExecStart=/bin/serverd\nRestart=always",
     ignoreWhen: "The command ends when its work is done. Use Type=oneshot for that.")
   static let ending = Rule(
-    "LC031", "ending-service-remains", .note, splitFrom: "LC005",
+    "LC031", "ending-service-remains", .note,
     finds: "RemainAfterExit=yes in a service that is not a oneshot, and that has a stop command or may end.",
     why: "The unit stays active when its program exits, and counts as started before the work is done.",
     example: "[Service]\nExecStart=/bin/a\nRemainAfterExit=yes",

@@ -15,7 +15,7 @@ enum StopRules {
     instead: "[Service]\nExecStart=/bin/serverd\nKillMode=mixed",
     ignoreWhen: "The processes belong to something else, such as login sessions or containers.")
   static let children = Rule(
-    "LC032", "children-left-behind", .note, splitFrom: "LC012",
+    "LC032", "children-left-behind", .note,
     finds: "KillMode=process, or KillMode=none in a service that ends its processes itself.",
     why: "Processes that outlive the unit keep ports and files open.",
     example: "[Service]\nExecStart=/bin/a\nKillMode=process",

@@ -12,7 +12,7 @@ enum CommandQuoting {
     example: "[Service]\nExecStart=/bin/sh -c 'echo it's on'",
     instead: "[Service]\nExecStart=/bin/sh -c \"echo it's on\"")
   static let escape = Rule(
-    "SY037", "unknown-escape", .note, splitFrom: "SY012",
+    "SY037", "unknown-escape", .note,
     finds: "A backslash in a command line that starts no escape sequence.",
     why: "systemd logs a warning and keeps the backslash.",
     example: "[Service]\nExecStart=/bin/grep a\\.b /srv/list",

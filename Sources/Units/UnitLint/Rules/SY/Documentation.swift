@@ -11,7 +11,7 @@ enum Documentation {
     instead: "[Unit]\nDocumentation=https://www.example.org/doc\n[Service]\nExecStart=/bin/true")
 
   static let unitRule = UnitRule(
-    rule, traits: [.judgesValue, .wasWarning],
+    rule, traits: [.judgesValue],
     .values(of: [.url]) { item, report in
       for word in UnitWords.split(item.setting.value, .names).words where !isAddress(word.text) {
         report.add(

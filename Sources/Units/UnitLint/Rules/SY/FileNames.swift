@@ -24,7 +24,7 @@ enum FileNames {
     instead: "# app.service\n[Service]\nExecStart=/bin/true",
     ignoreWhen: "The file is a template or a copy, and is not meant to be read.")
   static let copy = Rule(
-    "SY038", "copy-of-unit", .note, splitFrom: "SY035",
+    "SY038", "copy-of-unit", .note,
     finds: "A copy of a unit file, such as web.service.bak.",
     why: "systemd does not read it, so a change to it has no effect.",
     example: "# app.service.bak\n[Service]\nExecStart=/bin/a\n",

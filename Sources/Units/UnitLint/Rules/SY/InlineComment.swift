@@ -11,7 +11,7 @@ enum InlineComment {
     example: "[Service]\nExecStart=/bin/true\nRestart=always # keep it up",
     instead: "[Service]\nExecStart=/bin/true\n# keep it up\nRestart=always")
   static let kept = Rule(
-    "SY039", "comment-as-value", .warning, splitFrom: "SY006",
+    "SY039", "comment-as-value", .warning,
     finds: "A `#` or `;` after a command, path or name. In unit files only whole lines can be comments.",
     why: "The comment becomes part of the path or name, or is passed to the program as arguments.",
     example: "[Service]\nExecStart=/bin/serverd\nRuntimeDirectory=server # for the socket",
@@ -19,7 +19,7 @@ enum InlineComment {
     ignoreWhen: "The program takes `#` as an argument.")
 
   static let unitRule = UnitRule(
-    rule, splits: [kept], traits: [.spoilsValue, .wasWarning],
+    rule, splits: [kept], traits: [.spoilsValue],
     .setting { item, report in
       guard let kind = item.setting.kind, let start = start(of: item.setting.value, kind) else {
         return

@@ -23,7 +23,7 @@ enum InvalidValue {
     example: "[Service]\nType=notify-reload\nExecStart=/bin/serverd",
     instead: "[Service]\nType=notify\nExecStart=/bin/serverd\nExecReload=/bin/kill -HUP $MAINPID")
   static let recent = Rule(
-    "SY040", "recent-value", .note, splitFrom: "SY034",
+    "SY040", "recent-value", .note,
     finds: """
       A value that systemd 252 does not know, in a project that does not say which version it targets.
       """,
@@ -33,7 +33,7 @@ enum InvalidValue {
     ignoreWhen: "All hosts have a later systemd. Say so with `systemd-version`.")
 
   static let unitRule = UnitRule(
-    rule, traits: [.judgesValue, .wasWarning],
+    rule, traits: [.judgesValue],
     .setting { item, report in
       if let finding = finding(in: item) { report.add(finding) }
     })
@@ -107,7 +107,7 @@ enum InvalidValue {
   ]
 
   static let newerRule = UnitRule(
-    newer, splits: [recent], traits: [.wasWarning],
+    newer, splits: [recent],
     .setting { item, report in
       guard let since = version(of: item),
         since > item.context.settings.systemdVersion

@@ -3,7 +3,7 @@ public import Diagnostics
 /// What is told of a run's settings; whoever reads the settings finds these.
 public enum LintRunRules {
   /// All of them, in order of code.
-  public static let all: [Rule] = [unknownRule, unusedException, formerSeverities, missingFile]
+  public static let all: [Rule] = [unknownRule, unusedException, missingFile]
 
   /// A code that no rule has.
   public static let unknownRule = Rule(
@@ -18,11 +18,6 @@ public enum LintRunRules {
     why: "The entry would hide the same mistake if someone makes it again.",
     example: "lint: {ignore-in: {\"vendor/*\": [SY001]}}  # vendor/ was mended since",
     instead: "lint: {ignore: []}")
-  public static let formerSeverities: Rule = Rule(
-    "SY096", "former-severities", .note,
-    finds: "`severities: former` in the lint settings.",
-    why: "It keeps all lines that systemd drops as warnings, so a build with them passes.",
-    example: "lint: {severities: former}", instead: "lint: {severity: {SY001: warning}}")
   public static let missingFile: Rule = Rule(
     "SY097", "installed-as-without-file", .warning,
     finds: "An installed-as entry for a file that does not exist.",

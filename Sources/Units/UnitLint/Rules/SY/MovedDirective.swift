@@ -14,14 +14,14 @@ enum MovedDirective {
     example: "[Unit]\nDescription=a\n[Service]\nExecStart=/bin/true\nStartLimitIntervalSec=0",
     instead: "[Unit]\nDescription=a\nStartLimitIntervalSec=0\n[Service]\nExecStart=/bin/true")
   static let former = Rule(
-    "SY042", "start-limit-in-service", .note, splitFrom: "SY004",
+    "SY042", "start-limit-in-service", .note,
     finds: "StartLimitBurst=, StartLimitInterval= or StartLimitAction= in [Service].",
     why: "systemd still reads them there, but since systemd 229 they belong in [Unit].",
     example: "[Service]\nExecStart=/bin/a\nStartLimitBurst=3",
     instead: "[Unit]\nStartLimitBurst=3\n[Service]\nExecStart=/bin/a\n")
 
   static let unitRule = UnitRule(
-    rule, splits: [former], traits: [.restsOnName, .wasWarning],
+    rule, splits: [former], traits: [.restsOnName],
     .setting { item, report in
       guard item.setting.section == .service, item.setting.name.hasPrefix("StartLimit"),
         !DirectiveCatalogue.standard.directives(named: item.setting.name).isEmpty

@@ -11,7 +11,7 @@ enum NewerDirective {
     instead: "[Unit]\nRequiresMountsFor=/srv\n[Service]\nExecStart=/bin/true",
     ignoreWhen: "The setting is an improvement that older hosts can do without.")
   static let recent = Rule(
-    "SY041", "recent-directive", .note, splitFrom: "SY021",
+    "SY041", "recent-directive", .note,
     finds: """
       A directive that systemd 252 does not know, in a project that does not say which version it targets.
       """,
@@ -21,7 +21,7 @@ enum NewerDirective {
     ignoreWhen: "All hosts have a later systemd. Say so with `systemd-version`.")
 
   static let unitRule = UnitRule(
-    rule, splits: [recent], traits: [.restsOnName, .wasWarning],
+    rule, splits: [recent], traits: [.restsOnName],
     .setting { item, report in
       guard let row = item.setting.directive, item.context.isNewer[Int(row.index)] else { return }
       let version = item.context.settings.systemdVersion

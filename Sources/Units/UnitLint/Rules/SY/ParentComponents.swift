@@ -13,7 +13,7 @@ enum ParentComponents {
     instead: "[Service]\nExecStart=/bin/true\nReadWritePaths=/srv/data")
 
   static let unitRule: UnitRule = .init(
-    rule, traits: [.judgesValue, .wasWarning],
+    rule, traits: [.judgesValue],
     .values(of: [.path, .file, .input, .output, .condition, .paths, .bindPaths, .listen, .other]) {
       item, report in
       let setting = item.setting

@@ -13,7 +13,7 @@ enum RelativePaths {
     instead: "[Service]\nExecStart=/bin/true\nWorkingDirectory=/srv/app")
 
   static let unitRule = UnitRule(
-    rule, traits: [.judgesValue, .wasWarning],
+    rule, traits: [.judgesValue],
     .values(of: [.path, .file, .paths, .bindPaths, .other, .output]) { item, report in
       guard let kind = item.setting.kind, !item.setting.value.isEmpty else { return }
       switch kind {
@@ -94,7 +94,7 @@ enum AbsoluteDirectories {
     instead: "[Service]\nExecStart=/bin/true\nStateDirectory=app")
 
   static let unitRule = UnitRule(
-    rule, traits: [.judgesValue, .wasWarning],
+    rule, traits: [.judgesValue],
     .settings(of: [
       .stateDirectory, .cacheDirectory, .logsDirectory, .runtimeDirectory, .configurationDirectory,
     ]) { item, report in

@@ -12,7 +12,7 @@ enum RemovedDirective {
     ignoreWhen: "The unit also supports hosts with an older systemd, and contains the replacement too.")
 
   static let unitRule = UnitRule(
-    rule, traits: [.restsOnName, .wasWarning],
+    rule, traits: [.restsOnName],
     .setting { item, report in
       let version = item.context.settings.systemdVersion
       if version >= 258, item.setting.kind == .exec,

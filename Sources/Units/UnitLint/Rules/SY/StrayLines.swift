@@ -42,7 +42,7 @@ enum SettingBeforeSection {
     instead: "[Service]\nMemoryMax=1G\nExecStart=/bin/true")
 
   static let unitRule = UnitRule(
-    rule, traits: [.restsOnName, .restsOnFileStart, .wasWarning],
+    rule, traits: [.restsOnName, .restsOnFileStart],
     .file { item, report in
       guard item.source.assignments.first?.section == nil else { return }
       // Below a malformed header, SY009 says what is wrong.
@@ -76,7 +76,7 @@ enum LineWithoutEquals {
   private static let leftovers = ["EOF", "EOL", "EOT", "```", "---", "// "]
 
   static let unitRule = UnitRule(
-    rule, traits: [.restsOnLineAbove, .wasWarning],
+    rule, traits: [.restsOnLineAbove],
     .file { item, report in
       var former: UnitSource.Element?
       for element in item.source.elements {

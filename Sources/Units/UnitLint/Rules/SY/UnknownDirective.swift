@@ -14,7 +14,7 @@ enum UnknownDirective {
       "Another program reads the key. In that case name it X-…, which systemd ignores without a warning.")
 
   static let unitRule = UnitRule(
-    rule, traits: [.restsOnName, .wasWarning],
+    rule, traits: [.restsOnName],
     .setting { item, report in
       guard item.setting.directive == nil, let section = item.setting.section,
         !item.setting.name.hasPrefix("X-"),

@@ -11,14 +11,14 @@ enum UnknownNames {
     example: "[Service]\nExecStart=/bin/true\nSystemCallFilter=system-service",
     instead: "[Service]\nExecStart=/bin/true\nSystemCallFilter=@system-service")
   static let capability = Rule(
-    "SY044", "unknown-capability", .warning, splitFrom: "SY014",
+    "SY044", "unknown-capability", .warning,
     finds: "An unknown capability.",
     why: "systemd ignores the word without a message.",
     example: "[Service]\nExecStart=/bin/a\nUser=app\nAmbientCapabilities=NET_BIND_SERVICE",
     instead: "[Service]\nExecStart=/bin/a\nUser=app\nAmbientCapabilities=CAP_NET_BIND_SERVICE")
 
   static let unitRule = UnitRule(
-    rule, splits: [capability], traits: [.judgesValue, .dropsWord, .wasWarning],
+    rule, splits: [capability], traits: [.judgesValue, .dropsWord],
     .values(of: [.boundingset, .syscalls, .families, .namespaces, .archs]) { item, report in
       guard let kind = item.setting.kind, let known = known(kind) else { return }
       let words = UnitWords.split(item.setting.value, .names).words

@@ -12,13 +12,13 @@ enum ValueShapes {
     example: "[Service]\nUser=\"app\"\nExecStart=/bin/true",
     instead: "[Service]\nUser=app\nExecStart=/bin/true")
   static let quotedText = Rule(
-    "SY046", "quoted-description", .note, splitFrom: "SY024",
+    "SY046", "quoted-description", .note,
     finds: "Quotes around Description=.",
     why: "systemd shows the quotes in every message about the unit.",
     example: "[Unit]\nDescription=\"Web server\"\n[Service]\nExecStart=/bin/a\n",
     instead: "[Unit]\nDescription=Web server\n[Service]\nExecStart=/bin/a\n")
   static let quotedName = Rule(
-    "SY045", "quoted-name", .error, splitFrom: "SY024",
+    "SY045", "quoted-name", .error,
     finds: "Quotes around a word in a list of units, system calls or namespaces.",
     why: "systemd takes the quotes for a part of the name, and ignores it.",
     example: "[Service]\nExecStart=/bin/a\nSystemCallFilter=\"@system-service\"",
@@ -32,7 +32,7 @@ enum ValueShapes {
     instead: "[Service]\nExecStart=/bin/true\nReadWritePaths=/srv/a /srv/b",
     ignoreWhen: "The path really ends with a comma.")
   static let commaInNames = Rule(
-    "SY047", "comma-in-names", .error, splitFrom: "SY026",
+    "SY047", "comma-in-names", .error,
     finds: "A comma in a list of system calls, address families, namespaces, architectures or variables.",
     why: "systemd takes the comma for a part of the name, and ignores it.",
     example: "[Service]\nExecStart=/bin/a\nRestrictAddressFamilies=AF_INET,AF_UNIX",
@@ -116,7 +116,7 @@ enum ValueShapes {
   }
 
   static let commaRule = UnitRule(
-    comma, splits: [commaInNames], traits: [.judgesValue, .wasWarning],
+    comma, splits: [commaInNames], traits: [.judgesValue],
     .setting { item, report in
       guard let kind = item.setting.kind else { return }
       let isName: Bool
@@ -151,7 +151,7 @@ enum ValueShapes {
     })
 
   static let emptyRule = UnitRule(
-    empty, traits: [.wasWarning],
+    empty,
     .setting { item, report in
       guard item.setting.value.isEmpty, item.setting.kind != nil,
         item.grammar?.shapes.contains(.empty) == false

@@ -12,7 +12,7 @@ enum WrongSection {
     instead: "[Unit]\nDescription=a\nAfter=network.target\n[Service]\nExecStart=/bin/true")
 
   static let unitRule = UnitRule(
-    rule, traits: [.restsOnName, .wasWarning],
+    rule, traits: [.restsOnName],
     .setting { item, report in
       // systemd knows these keys in all units with a control group, and rejects them when it reads the value.
       if item.unit.name.type != .service, item.unit.name.type != .scope, item.setting.directive != nil,

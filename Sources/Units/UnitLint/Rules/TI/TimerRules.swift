@@ -11,7 +11,7 @@ enum TimerRules {
     why: "The timer never fires, and a job that does not run is easy to overlook.",
     example: unit("OnCalendar=every day") + job, instead: unit("OnCalendar=daily") + job)
   static let never = Rule(
-    "TI016", "calendar-event-never-occurs", .warning, splitFrom: "TI004",
+    "TI016", "calendar-event-never-occurs", .warning,
     finds: "An OnCalendar= that never occurs, or only in the past.",
     why: "The timer never fires, and a job that does not run is easy to overlook.",
     example: unit("OnCalendar=*-02-30") + job,
@@ -31,7 +31,7 @@ enum TimerRules {
     instead: unit("OnCalendar=daily") + job,
     ignoreWhen: "A script or another package starts the timer.")
   static let twice = Rule(
-    "TI017", "job-also-at-boot", .note, splitFrom: "TI006",
+    "TI017", "job-also-at-boot", .note,
     finds: "A service that is enabled in addition to its timer.",
     why: "The job also runs at every boot, and may delay the boot.",
     example: unit("OnCalendar=daily") + job + "[Install]\nWantedBy=multi-user.target",

@@ -14,7 +14,7 @@ enum Triggers {
     instead: "# backup.timer\n[Timer]\nOnCalendar=daily\n[Install]\nWantedBy=timers.target\n"
       + "# backup.service\n[Service]\nType=oneshot\nExecStart=/bin/true")
   static let misspelt = Rule(
-    "TI018", "trigger-of-misspelt-unit", .error, splitFrom: "TI001",
+    "TI018", "trigger-of-misspelt-unit", .error,
     finds: "A timer, path or socket whose unit is missing, although one with nearly that name exists.",
     why: "systemd refuses to start the timer, path or socket.",
     example:
