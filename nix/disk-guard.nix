@@ -324,7 +324,7 @@ in
     armedDevices = lib.mkOption {
       type = lib.types.nullOr (lib.types.listOf lib.types.str);
       default = null;
-      description = "The disks that `imagegen publish --arm` shows, if it has them from the text of a disko file.";
+      description = "The disks that `imagegen boot arm` shows, if it has them from the text of a disko file.";
     };
     diskOwner = lib.mkOption {
       type = lib.types.nullOr lib.types.str;
@@ -359,7 +359,7 @@ in
       ++ [
         {
           assertion = armed == null || sorted armed == sorted wiped;
-          message = "disko would wipe ${toString wiped}, and `imagegen publish --arm` shows ${toString armed}; list the disks below `wipes`";
+          message = "disko would wipe ${toString wiped}, and `imagegen boot arm` shows ${toString armed}; list the disks below `wipes`";
         }
         {
           # The loader is installed after the wipe.

@@ -10,7 +10,6 @@ extension FleetSelection {
     case installation = "installer"
     case bootFiles = "boot files"
     case startOrder = "first-boot steps"
-    case members = "steps that remove a member"
 
     fileprivate func help(_ fleet: Name) -> String {
       switch self {
@@ -23,8 +22,6 @@ extension FleetSelection {
       case .installation, .bootFiles:
         "install the machine from your flake, for example with nixos-anywhere, then run `\(imagegen: .deploy, fleet)`"
       case .startOrder: "run `\(imagegen: .deploy, fleet, "--offline")` to see the order of a rollout"
-      case .members:
-        "remove the member with the service's own tool, then delete the node from `voters` and from nodes/"
       }
     }
   }

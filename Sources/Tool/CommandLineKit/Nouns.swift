@@ -3,7 +3,7 @@ extension CommandSpec {
   var isNoun: Bool { takesCommands || !subcommands.isEmpty }
 
   /// Whether it runs without a verb behind it: a noun does if it has operands or options of its own.
-  var runsAlone: Bool { !isNoun || !operands.isEmpty || options.contains { !$0.isHidden } }
+  var runsAlone: Bool { !isNoun || !operands.isEmpty || !options.isEmpty }
 
   /// Its subcommands, each named with the noun: `lab up`.
   var qualifiedSubcommands: [CommandSpec] { subcommands.map(qualified) }

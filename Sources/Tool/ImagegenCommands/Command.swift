@@ -14,9 +14,6 @@ protocol Command: SendableMetatype {
   /// The subcommands, in the order of the help.
   static var subcommands: [any Command.Type] { get }
 
-  /// Returns the command that a command line means. Only a former spelling yields a command of another type.
-  static func parse(_ arguments: ParsedArguments, in session: Session) throws -> any Command
-
   /// Reads the operands and options, and throws if they are invalid.
   init(_ arguments: ParsedArguments, in session: Session) throws
 
@@ -29,10 +26,6 @@ protocol Command: SendableMetatype {
 extension Command {
   static var formats: [String] { [] }
   static var subcommands: [any Command.Type] { [] }
-
-  static func parse(_ arguments: ParsedArguments, in session: Session) throws -> any Command {
-    try Self(arguments, in: session)
-  }
 
   /// Returns the specification for the parser, which includes the common options and the subcommands.
   static func makeCompleteSpec() -> CommandSpec {

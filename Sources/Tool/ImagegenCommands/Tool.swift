@@ -22,7 +22,7 @@ public enum Tool {
     var tool = spec
     tool.commit = commit
     if !isOptimised { tool.versionNote = "This build is not optimised; scripts/build makes one that is." }
-    switch SecretsCommand.parseFormerSpelling(words) ?? tool.parse(words) {
+    switch tool.parse(words) {
     case .help(let text), .version(let text):
       do throws(CommandFailure) { try Console.print(text) } catch {
         return WrittenFailure(command: "help", error).tell(asJSON: false)
@@ -37,7 +37,7 @@ public enum Tool {
       do {
         let session = try Session(arguments)
         if arguments.under != nil || Session.lab != nil { try LabGateway.admit(arguments, in: session) }
-        return try await session.command.parse(arguments, in: session).run(in: session).rawValue
+        return try await session.command.init(arguments, in: session).run(in: session).rawValue
       } catch let exit as ForwardedExit {
         return exit.status
       } catch {

@@ -10,14 +10,6 @@ internal import SecretStore
 /// The plan that removes a running or dead node from its clusters, either permanently or so that another
 /// machine can join in its place.
 public struct MemberRemoval: DecommissionPlan {
-  /// The extent of a removal.
-  public enum Scope: Sendable {
-    /// The node leaves its clusters, and keeps its release.
-    case clusters
-    /// The release is removed from the host too. The values of the named secrets may be lost with it.
-    case host(discarding: [String])
-  }
-
   private static let helpOnNixOS: String =
     "switch the machine off or install another system, as its services keep running; then delete its profile, and deploy the fleet"
 
@@ -48,7 +40,11 @@ public struct MemberRemoval: DecommissionPlan {
   // MARK: Planning
 
   /// Queries the node and the fleet's voters, and plans the removal.
-  public init(of node: FleetNode, from fleet: ConnectedFleet, scope: Scope) async throws {
+  ///
+  /// - Parameter discardedSecrets: The secrets whose values may be lost with the node's release.
+  public init(of node: FleetNode, from fleet: ConnectedFleet, discarding discardedSecrets: [String])
+    async throws
+  {
     self.node = node
     let otherVoters = fleet.nodes.filter { !$0.groups.isEmpty && $0.name != node.name }
     var queriedNodes = otherVoters + [node]
@@ -62,14 +58,9 @@ public struct MemberRemoval: DecommissionPlan {
       for: queriedNodes, snapshot: snapshot, suggestions: fleet.suggestions)
     guard !report.hasErrors else { return }
 
-    switch scope {
-    case .clusters:
-      if node.clusterServices.isEmpty { report = noClusterError(suggestions: fleet.suggestions) }
-    case .host(let discardedSecrets):
-      if node.clusterServices.isEmpty { report.merge(identityFindings) }
-      let nodeWithSecrets = queriedNodes[otherVoters.count]
-      try await planDeparture(of: nodeWithSecrets, discarding: discardedSecrets, fleet: fleet)
-    }
+    if node.clusterServices.isEmpty { report.merge(identityFindings) }
+    let nodeWithSecrets = queriedNodes[otherVoters.count]
+    try await planDeparture(of: nodeWithSecrets, discarding: discardedSecrets, fleet: fleet)
     report.merge(connectionFindings(suggestions: fleet.suggestions))
     let removals = RemovalRecord(readingFrom: fleet)
     report.merge(removals.warnings)
@@ -77,15 +68,6 @@ public struct MemberRemoval: DecommissionPlan {
       let peers = otherVoters.filter { voter in group.voters.contains { $0.value == voter.name } }
       planRemoval(from: group, peers: peers, removals: removals, suggestions: fleet.suggestions)
     }
-  }
-
-  /// Returns the error that the node is not a member of any cluster.
-  private func noClusterError(suggestions: CommandSuggestions) -> Report {
-    let command = suggestions.removeCommand(for: node.name.description)
-    return node.finding(
-      RolloutRules.noRemoval, message: "is not a member of any cluster",
-      help: node.system.isWholeSystem
-        ? Self.helpOnNixOS : "run `\(command)` to stop its services and take its release off")
   }
 
   /// Reports a failed connection to the node, unless the node was silent. Only silence means that it is dead.

@@ -18,15 +18,13 @@ struct NodeOperands {
   /// Whether the command line names no node and no fleet.
   let isImplied: Bool
 
-  /// Reads the selection of nodes, and throws if it is ambiguous or if a harmful option lacks one.
+  /// Reads the selection of nodes, and throws if it is ambiguous or if `--yes` lacks one.
   ///
   /// - Parameters:
   ///   - names: The operands that name nodes, if not all of them do.
-  ///   - harmfulOptions: Options besides `--yes` that need a name, as they wipe, arm or remove.
   ///   - form: The command's operands, with `FLEET` in the place of the names.
   init(
     _ arguments: ParsedArguments, in session: Session, names: [String]? = nil,
-    harmfulOptions: [OptionSpec] = [],
     form: String = "FLEET", takesFleets: Bool = true
   ) throws(CommandFailure) {
     let names = names ?? arguments.operands
@@ -42,10 +40,6 @@ struct NodeOperands {
     guard ways.count < 2 else { throw .usage("\(ways[0]) cannot be combined with \(ways[1])", help: help) }
     guard fleet != "" else { throw .usage("--fleet needs a name", help: help) }
     guard isImplied else { return }
-    if let option = arguments.firstGiven(of: harmfulOptions) {
-      throw .usage(
-        "\(verb) \(option.spelling) needs a node, a fleet or --all", help: "\(help) with \(option.spelling)")
-    }
     if arguments.contains(.yes) {
       throw .usage(
         "\(verb) --yes needs a node, a fleet or --all", help: Self.suggestFleetName(for: form, in: session))

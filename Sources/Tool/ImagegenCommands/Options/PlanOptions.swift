@@ -11,11 +11,11 @@ struct PlanOptions {
 }
 
 extension PlanOptions {
-  init(_ arguments: ParsedArguments, in session: Session, mayAsk: Bool = true) throws {
+  init(_ arguments: ParsedArguments, in session: Session) throws {
     try arguments.rejectCombining(.dryRun, with: .yes)
     // These options need the nodes.
     try arguments.rejectCombining(.offline, with: .yes, .pin, .replaceKey)
     isOffline = arguments.contains(.offline)
-    consent = ConsentOptions(arguments, mayAsk: mayAsk && !isOffline && session.format == .text)
+    consent = ConsentOptions(arguments, mayAsk: !isOffline && session.format == .text)
   }
 }

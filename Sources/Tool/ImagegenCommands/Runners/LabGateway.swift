@@ -26,12 +26,9 @@ enum LabGateway {
     guard command == BuildCommand.self || command == DeployCommand.self || command == UpgradeCommand.self
     else { throw try enter(session.ownLab) }
     // A mistake in the command line must not wait for the build steps.
-    var skipsBuildSteps = false
     if command == UpgradeCommand.self { _ = try UpgradeCommand(arguments, in: session) }
-    if command == DeployCommand.self {
-      let rollout = try LegacyDeploySpelling.translate(arguments, in: session).command as? any RolloutCommand
-      skipsBuildSteps = rollout?.payload == .secrets
-    }
+    let skipsBuildSteps =
+      try command == DeployCommand.self && DeployCommand(arguments, in: session).payload == .secrets
     try fetchAndBuild(
       with: BuildOptions(arguments), offersPackages: command != BuildCommand.self,
       skipsBuildSteps: skipsBuildSteps, in: session)

@@ -4,6 +4,7 @@ internal import Diagnostics
 internal import FleetAccess
 internal import Labs
 internal import Pipeline
+internal import Profiles
 
 /// `imagegen deploy` sends releases or secrets to running nodes.
 struct DeployCommand: RolloutCommand {
@@ -39,8 +40,7 @@ struct DeployCommand: RolloutCommand {
       A node whose new release does not work, or that can no longer be reached, rolls back automatically.
       """,
     usage: "[NODE... | --all]", operands: [.nodes],
-    options: releaseSpecs + InstallCommand.installationSpecs.map(\.hidden) + modeSpecs
-      + LegacyDeploySpelling.specs,
+    options: releaseSpecs + modeSpecs,
     examples: [
       .init("imagegen deploy etcd", "show what an update of the fleet would do; at a terminal, ask"),
       .init("imagegen deploy etcd --yes --canary node03", "do it, node03 first"),
@@ -81,12 +81,6 @@ struct DeployCommand: RolloutCommand {
   private var variationName: String?
   private var startsUnits: Bool = true
   private var repeatedOptions: [String] = []
-
-  static func parse(_ arguments: ParsedArguments, in session: Session) throws -> any Command {
-    let translation = try LegacyDeploySpelling.translate(arguments, in: session)
-    session.note(translation.notes)
-    return translation.command
-  }
 
   init(_ arguments: ParsedArguments, in session: Session) throws {
     payload = try Self.parsePayload(arguments)
@@ -174,7 +168,7 @@ struct DeployCommand: RolloutCommand {
   }
 
   /// Throws a usage error if the option `mode`, such as `--resume`, comes with a `deploy` option outside `allowed`.
-  static func validateOptions(
+  private static func validateOptions(
     in arguments: ParsedArguments, forMode mode: OptionSpec, allowing allowed: [OptionSpec]
   ) throws {
     for option in spec.options.excluding(allowed + [mode]) {
@@ -195,10 +189,6 @@ struct DeployCommand: RolloutCommand {
         PlanOptions.specs + RolloutOptions.specs(includingOffline: true) + [.allNodes, .replaceKey]
       try validateOptions(in: arguments, forMode: Options.secretsOnly, allowing: allowed)
       return .secrets
-    }
-    if let option = arguments.firstGiven(of: InstallCommand.installationSpecs) {
-      throw CommandFailure.usage(
-        "\(option.spelling) is an option of install", help: "remove it, or see `imagegen install --help`")
     }
     return .release
   }

@@ -32,60 +32,37 @@ struct RemoveCommand: Command {
 
   private let nodeName: String
   private let nodes: NodeOperands
-  private let removalScope: MemberRemoval.Scope
+  private let discardedSecrets: [String]
   private let consent: ConsentOptions
   private let pins: [HostKeyPin]
 
   init(_ arguments: ParsedArguments, in session: Session) throws {
     nodeName = arguments.operands[0]
     nodes = try NodeOperands(arguments, in: session, takesFleets: false)
-    removalScope = .host(discarding: arguments.values(of: Options.discardSecret))
+    discardedSecrets = arguments.values(of: Options.discardSecret)
     consent = try PlanOptions(arguments, in: session).consent
     pins = try HostKeyPin.parseAll(in: arguments)
   }
 
-  /// Creates the command for `deploy --remove`, which leaves the release on the host and never asks.
-  init(
-    _ arguments: ParsedArguments, in session: Session, removingFromClusters nodeName: String,
-    among nodes: NodeOperands
-  ) throws {
-    self.nodeName = nodeName
-    self.nodes = nodes
-    removalScope = .clusters
-    consent = try PlanOptions(arguments, in: session, mayAsk: false).consent
-    pins = try HostKeyPin.parseAll(in: arguments)
-  }
-
   nonisolated(nonsending) func run(in session: Session) async throws -> ExitStatus {
-    var selection = try nodes.loadFleets(in: session)
-    if case .clusters = removalScope { selection = try selection.having(.members) }
+    let selection = try nodes.loadFleets(in: session)
     try selection.requireOneFleet(for: pins.isEmpty ? session.commandName : "--pin")
     let runner = try FleetRunner(session: session, selection: selection, consent: consent, pins: pins)
     if let part = selection.parts.first {
       try await runner.withConnectedFleet(of: part, offering: repeatedCommand(for: part)) { fleet in
         let node = try fleet.node(named: nodeName)
-        guard part.nodes.contains(node.name) else {
-          throw CommandFailure.usage(
-            "--remove names \(nodeName), and the operands do not",
-            help: "run `\(imagegen: .remove, nodeName)`")
-        }
         return try await runner.runRemoval(in: fleet) {
-          try await MemberRemoval(of: node, from: fleet, scope: removalScope)
+          try await MemberRemoval(of: node, from: fleet, discarding: discardedSecrets)
         }
       }
     }
     return try runner.printResult()
   }
 
-  /// Returns the command line that makes the same plan again. It keeps `deploy --remove`, as `remove` would do more.
+  /// Returns the command line that makes the same plan again.
   private func repeatedCommand(for part: FleetSelection.Part) -> RepeatedCommand {
     let node = part.context.fleet.qualifiedName(nodeName)
-    switch removalScope {
-    case .clusters:
-      return RepeatedCommand(verb: .deploy, arguments: [node, "--remove", node])
-    case .host(let discardedSecrets):
-      return RepeatedCommand(
-        verb: .remove, arguments: [node] + discardedSecrets.flatMap { ["--discard-secret", $0] })
-    }
+    return RepeatedCommand(
+      verb: .remove, arguments: [node] + discardedSecrets.flatMap { ["--discard-secret", $0] })
   }
 }

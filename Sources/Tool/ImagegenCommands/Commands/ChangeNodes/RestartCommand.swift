@@ -30,12 +30,11 @@ struct RestartCommand: RolloutCommand {
   let rollout: RolloutOptions
   let payload: RolloutPayload = .nothing
   /// The operands of `restart` as they were typed, for advice on their order.
-  private var operands: [String] = []
+  private let operands: [String]
 
   init(_ arguments: ParsedArguments, in session: Session) throws {
     let operands = arguments.operands
     let services = operands[0].split(separator: ",", omittingEmptySubsequences: false).map(String.init)
-    let nodes: NodeOperands
     do {
       nodes = try NodeOperands(
         arguments, in: session, names: Array(operands.dropFirst()), form: "\(operands[0]) FLEET")
@@ -43,13 +42,8 @@ struct RestartCommand: RolloutCommand {
       throw Self.missingServiceError(for: operands, in: session)
         ?? Self.unknownServiceError(among: services, in: session) ?? error
     }
-    try self.init(arguments, in: session, services: services, nodes: nodes)
-    self.operands = operands
-  }
-
-  init(_ arguments: ParsedArguments, in session: Session, services: [String], nodes: NodeOperands) throws {
     self.services = services
-    self.nodes = nodes
+    self.operands = operands
     planning = try PlanOptions(arguments, in: session)
     rollout = try RolloutOptions(arguments)
   }

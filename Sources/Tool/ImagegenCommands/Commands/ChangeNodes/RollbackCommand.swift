@@ -49,31 +49,21 @@ struct RollbackCommand: RolloutCommand {
   let rollout: RolloutOptions
   let payload: RolloutPayload = .nothing
   /// The operands of `rollback` as they were typed, for advice on their order.
-  private var operands: [String] = []
+  private let operands: [String]
 
   init(_ arguments: ParsedArguments, in session: Session) throws {
     if let version = try Self.parseVersionOperand(arguments, in: session) {
       guard !arguments.contains(Options.last) else {
         throw CommandFailure.usage("--last cannot be combined with a version", help: "remove one of them")
       }
-      let nodes = try NodeOperands(
+      nodes = try NodeOperands(
         arguments, in: session, names: Array(arguments.operands.dropLast()), form: "FLEET \(version)")
-      try self.init(arguments, in: session, nodes: nodes, destination: .version(version))
+      destination = .version(version)
     } else {
-      let nodes = try NodeOperands(arguments, in: session)
-      try self.init(
-        arguments, in: session, nodes: nodes,
-        destination: arguments.contains(Options.last) ? .beforeLastRollout : .previous)
+      nodes = try NodeOperands(arguments, in: session)
+      destination = arguments.contains(Options.last) ? .beforeLastRollout : .previous
     }
     operands = arguments.operands
-  }
-
-  init(
-    _ arguments: ParsedArguments, in session: Session, nodes: NodeOperands,
-    destination: DeploymentOptions.RollbackDestination
-  ) throws {
-    self.nodes = nodes
-    self.destination = destination
     planning = try PlanOptions(arguments, in: session)
     rollout = try RolloutOptions(arguments)
   }

@@ -34,7 +34,7 @@ struct InstallCommand: Command {
   static let scope: CommandScope = .fleet
   static let commonOptions: CommonOptions = .all
 
-  static let installationSpecs: [OptionSpec] = [
+  private static let installationSpecs: [OptionSpec] = [
     .wipe.withHelp(
       "allow wiping this disk on a node that is not armed; its serial number, or its size if it has none"),
     .kexec, .mirror, .allowKey,

@@ -17,7 +17,7 @@ struct PublishCommand: Command {
       """,
     usage: "[NODE... | --all] --to DIR",
     operands: [.nodes],
-    options: PublishOptions.specs + LegacyPublishSpelling.specs,
+    options: PublishOptions.specs,
     examples: [
       .init("imagegen publish --all --to /srv/pxe --kernel debian", "publish all nodes with Debian's kernel"),
       .init("imagegen publish --all --to ci@pxe1:/srv/pxe", "publish to another host, over ssh"),
@@ -30,10 +30,6 @@ struct PublishCommand: Command {
   static let commonOptions: CommonOptions = [.store, .jobs, .talk]
 
   private let options: PublishOptions
-
-  static func parse(_ arguments: ParsedArguments, in session: Session) throws -> any Command {
-    try LegacyPublishSpelling.translate(arguments, in: session) ?? PublishCommand(arguments, in: session)
-  }
 
   init(_ arguments: ParsedArguments, in session: Session) throws {
     options = try PublishOptions(arguments, in: session, isArming: false)

@@ -63,7 +63,6 @@ struct PublishOptions {
     let dhcp = arguments.value(of: Options.dhcp).flatMap(DHCPMode.init)
     try arguments.requireNodesOrAll(suggesting: arguments.verb == PublishCommand.spec.name ? "--all" : "NODE")
     try image.validateServer()
-    try LegacyPublishSpelling.rejectOptionsOfOtherActions(in: arguments, isArming: isArming)
     if let dhcp, dhcp != .own { try Self.validateOptions(in: arguments, withForeignDHCP: dhcp) }
     // Together, they sign the unified images that nodes have already.
     let signing = [Options.signKey, Options.signCert].filter(arguments.contains)

@@ -25,8 +25,8 @@ struct BootArmCommand: Command {
   static let scope: CommandScope = .outside
   static let commonOptions: CommonOptions = BootCommand.commonOptions
 
-  /// The options that the help of `publish` does not show.
-  static let armingSpecs: [OptionSpec] =
+  /// The options that `publish` does not have.
+  private static let armingSpecs: [OptionSpec] =
     [
       .mirror.withHelp("Debian mirror, or file of apt sources, for armed Debian nodes"),
       .allowKey, Options.again,

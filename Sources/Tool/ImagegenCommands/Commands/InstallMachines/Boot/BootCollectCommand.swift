@@ -12,17 +12,14 @@ struct BootCollectCommand: Command {
   static let scope: CommandScope = .outside
   static let commonOptions: CommonOptions = BootCommand.commonOptions
 
-  /// The nodes that the former spelling `publish --collect` may name.
-  private let nodeNames: [String]
   private let location: RootLocation
 
   init(_ arguments: ParsedArguments, in session: Session) throws {
-    nodeNames = arguments.operands
     location = try RootLocation(warningAbout: arguments.requirePXEDirectory())
   }
 
   nonisolated(nonsending) func run(in session: Session) async throws -> ExitStatus {
-    try await location.perform(.collect, on: nodeNames, in: session)
+    try await location.perform(.collect, on: [], in: session)
     return .done
   }
 }

@@ -23,12 +23,8 @@ struct BootDisarmCommand: Command {
 
   init(_ arguments: ParsedArguments, in session: Session) throws {
     try arguments.requireNodesOrAll()
-    try self.init(nodeNames: arguments.operands, pxeDirectory: arguments.requirePXEDirectory())
-  }
-
-  init(nodeNames: [String], pxeDirectory: String) throws {
-    self.nodeNames = nodeNames
-    location = try RootLocation(warningAbout: pxeDirectory)
+    nodeNames = arguments.operands
+    location = try RootLocation(warningAbout: arguments.requirePXEDirectory())
   }
 
   nonisolated(nonsending) func run(in session: Session) async throws -> ExitStatus {

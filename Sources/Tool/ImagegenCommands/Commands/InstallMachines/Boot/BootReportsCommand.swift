@@ -28,15 +28,9 @@ struct BootReportsCommand: Command {
   private let location: RootLocation
 
   init(_ arguments: ParsedArguments, in session: Session) throws {
-    try self.init(
-      logPath: arguments.operands[0], follows: arguments.contains(Options.follow),
-      pxeDirectory: arguments.requirePXEDirectory())
-  }
-
-  init(logPath: String, follows: Bool, pxeDirectory: String) throws {
-    self.logPath = logPath
-    self.follows = follows
-    location = try RootLocation(warningAbout: pxeDirectory)
+    logPath = arguments.operands[0]
+    follows = arguments.contains(Options.follow)
+    location = try RootLocation(warningAbout: arguments.requirePXEDirectory())
     try location.requireLocal(for: "boot reports")
   }
 

@@ -10,8 +10,6 @@ struct OperatorsCommand: CommandGroup {
   static let spec: CommandSpec = .init(
     "operators", summary: "encrypt a fleet's secrets for git, and manage who can decrypt them",
     discussion: "The secret store is encrypted in the age format. Needs the program age.",
-    // It may stand before a subcommand.
-    options: [fleetOption.hidden],
     examples: [
       .init(
         "imagegen operators add laptop ~/.ssh/id_ed25519.pub", "encrypt the secret store for your own key")

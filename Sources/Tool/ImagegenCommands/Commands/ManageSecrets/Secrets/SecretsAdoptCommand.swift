@@ -2,6 +2,7 @@ internal import CommandLineKit
 internal import Deployment
 internal import Diagnostics
 internal import Pipeline
+internal import Profiles
 
 /// `imagegen secrets adopt` copies the nodes' secrets into a new secret store, and makes the nodes trust that store.
 struct SecretsAdoptCommand: Command {
@@ -22,13 +23,8 @@ struct SecretsAdoptCommand: Command {
   private let rollout: RolloutOptions
 
   init(_ arguments: ParsedArguments, in session: Session) throws {
-    let nodes = try NodeOperands(arguments, in: session, fleet: arguments.operands[0], form: "FLEET")
-    try self.init(arguments, in: session, nodes: nodes, mayAsk: true)
-  }
-
-  init(_ arguments: ParsedArguments, in session: Session, nodes: NodeOperands, mayAsk: Bool) throws {
-    self.nodes = nodes
-    consent = try PlanOptions(arguments, in: session, mayAsk: mayAsk).consent
+    nodes = try NodeOperands(arguments, in: session, fleet: arguments.operands[0], form: "FLEET")
+    consent = try PlanOptions(arguments, in: session).consent
     rollout = try RolloutOptions(arguments)
   }
 

@@ -55,8 +55,6 @@ struct SecretsCommand: Command {
       Options.releaseKey, Options.secondStore, Options.startAnew,
       .yes.withHelp("do not ask before --start-anew"),
       .passphraseFile, .caKey,
-      // They may stand before a subcommand.
-      SecretsSetCommand.Options.from.hidden, SecretSelection.node.hidden,
     ],
     examples: [
       .init("imagegen secrets plasmacloud", "generate plasmacloud's missing secrets"),
@@ -103,8 +101,6 @@ struct SecretsCommand: Command {
     if arguments.contains(Options.secondStore) {
       try arguments.rejectOptions([Options.releaseKey, Options.check], withoutEffectIn: "--second-store")
     }
-    try arguments.rejectOptions(
-      [SecretsSetCommand.Options.from, SecretSelection.node], withoutEffectIn: "secrets FLEET")
     if arguments.contains(Options.startAnew) {
       let otherOptions = Self.spec.options.excluding([Options.startAnew, .yes, .caKey, .passphraseFile])
       try arguments.rejectOptions(otherOptions, withoutEffectIn: "--start-anew")
@@ -158,31 +154,6 @@ struct SecretsCommand: Command {
     return try fleet.finish(next: next) { () throws(SecretError) in
       try onlyChecks ? completion.check() : completion.run()
     }
-  }
-
-  /// Parses the former spellings of `secrets`, and returns nil for all other command lines.
-  ///
-  /// `secrets WORD` means the fleet of that name if there is one, although WORD is a subcommand too. A subcommand may
-  /// also follow `--`, as when it was an operand.
-  static func parseFormerSpelling(_ words: [String]) -> ParseOutcome? {
-    guard words.contains(spec.name) else { return nil }
-    var tool = Tool.spec
-    guard let index = tool.commands.firstIndex(where: { $0.name == spec.name }) else {
-      return nil
-    }
-    let verbs = tool.commands[index].subcommands.map(\.name)
-    tool.commands[index].subcommands = []
-    guard case .run(let arguments) = tool.parse(words), arguments.verb == spec.name,
-      let word = arguments.operands.first, verbs.contains(word)
-    else { return nil }
-    if arguments.operands.count == 1 {
-      return (try? FleetSelection(profiles: Session(arguments).profiles, fleet: word)) == nil
-        ? nil : .run(arguments)
-    }
-    guard let end = words.firstIndex(of: "--"), words.dropFirst(end + 1).first == word else { return nil }
-    var moved = words
-    moved.swapAt(end, end + 1)
-    return Tool.spec.parse(moved)
   }
 
   /// Throws a usage error if options for certificates and keys contradict each other or lack their companion.

@@ -3,6 +3,7 @@ internal import Deployment
 internal import Diagnostics
 internal import FleetAccess
 internal import Pipeline
+internal import Profiles
 
 /// `imagegen secrets recover` copies the values that the nodes use into the secret store.
 struct SecretsRecoverCommand: Command {
@@ -24,12 +25,8 @@ struct SecretsRecoverCommand: Command {
   private let rollout: RolloutOptions
 
   init(_ arguments: ParsedArguments, in session: Session) throws {
-    try self.init(arguments, in: session, secrets: SecretOperands(arguments, in: session), mayAsk: true)
-  }
-
-  init(_ arguments: ParsedArguments, in session: Session, secrets: SecretOperands, mayAsk: Bool) throws {
-    self.secrets = secrets
-    consent = try PlanOptions(arguments, in: session, mayAsk: mayAsk).consent
+    secrets = try SecretOperands(arguments, in: session)
+    consent = try PlanOptions(arguments, in: session).consent
     rollout = try RolloutOptions(arguments)
   }
 

@@ -3,6 +3,7 @@ internal import Deployment
 internal import Diagnostics
 internal import FleetAccess
 internal import Pipeline
+internal import Profiles
 
 /// `imagegen secrets restore` brings back the previous values of secrets, on the nodes and in the secret store.
 struct SecretsRestoreCommand: RolloutCommand {
@@ -25,11 +26,7 @@ struct SecretsRestoreCommand: RolloutCommand {
   let payload: RolloutPayload = .secrets
 
   init(_ arguments: ParsedArguments, in session: Session) throws {
-    try self.init(arguments, in: session, secrets: SecretOperands(arguments, in: session))
-  }
-
-  init(_ arguments: ParsedArguments, in session: Session, secrets: SecretOperands) throws {
-    self.secrets = secrets
+    secrets = try SecretOperands(arguments, in: session)
     planning = try PlanOptions(arguments, in: session)
     rollout = try RolloutOptions(arguments)
   }
