@@ -2,7 +2,6 @@
 
 import re
 import subprocess
-import textwrap
 
 from shop import ShopCase
 
@@ -129,9 +128,3 @@ class ClusterBackups(ShopCase):
         self.add("services/db.yaml", "requires: [store]")
         self.follow("PR152", "most voters of db require", "INTERRUPT")
         self.assertEqual(self.warnings(), [])
-
-    def test_a_copy_of_the_script_cannot_ask(self):
-        self.set("STOP: db")
-        copy = textwrap.indent("#!/bin/bash\n# backup.sh save [--anew] | restore\n", " " * 6)
-        self.user.edit("builtin: backup", "text: |\n" + copy, "services/backup.yaml")
-        self.assertRegex(str(self.warnings()), "PR152.*without asking the others.*builtin: backup")

@@ -101,15 +101,15 @@ enum IntentRules {
     ignoreWhen:
       "The data can be made again, as that of a cache or a replica can. Write `has-data: false` to say so.")
   static let copiedBackupScript: Rule = .init(
-    "PR150", "copied-backup-script", .warning,
+    "PR150", "copied-backup-script", stopsOnlyReleases: true,
     finds: "A copy of imagegen's backup script in a profile, as `init --backup` of 0.4.0 wrote it.",
     why: """
       No fix reaches the copy. It does not notice that a database writes during the backup, and a request can start \
-      a unit that it has stopped. The built-in script restores the copy's snapshots.
+      a unit that it has stopped. The built-in script restores the copy's snapshots. To maintain the script yourself, \
+      delete its second line, the usage.
       """,
     example: "files: {script: {path: /etc/restic-backup/backup.sh, text: \"#!/bin/bash …\"}}",
-    instead: "files: {script: {path: /etc/restic-backup/backup.sh, builtin: backup}}",
-    ignoreWhen: "You maintain the script yourself. Delete its second line, the usage, to say so.")
+    instead: "files: {script: {path: /etc/restic-backup/backup.sh, builtin: backup}}")
   static let runningDatabase: Rule = .init(
     "PR151", "backup-of-running-database", .warning,
     finds:

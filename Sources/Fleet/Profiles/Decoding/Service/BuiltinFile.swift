@@ -16,9 +16,4 @@ enum BuiltinFile: String, CaseIterable {
     ("backup-units.sh", Resource.backupUnits),
     ("backup-majority.sh", Resource.backupMajority),
   ].reduce(Resource.backup) { script, part in script.replacing("source \(part.0)\n", with: part.1) }
-
-  /// Returns whether a text is the backup script of any version, possibly with edits.
-  static func isBackupScript(_ text: String) -> Bool {
-    text.utf8.starts(with: "#!/bin/bash\n# backup.sh save [--anew] ".utf8)
-  }
 }

@@ -1,21 +1,18 @@
 internal import Diagnostics
 internal import FleetModel
 
-/// The service of a node that has imagegen's backup script, or a copy of it, and the settings in its environment.
+/// The service of a node that has imagegen's backup script, and the settings in its environment.
 struct BackupJob {
   let service: Service
-  /// Whether the script is this version's own. An older copy knows nothing about clusters.
-  let hasBuiltinScript: Bool
   private let node: Node
 
   /// Returns `nil` for a node without such a service.
   init?(_ node: Node) {
     for service in node.services {
       for file in service.files {
-        guard case .text(let text) = file.content, BuiltinFile.isBackupScript(text.value) else { continue }
+        guard case .text(let text) = file.content, text.value == BuiltinFile.backup.text else { continue }
         self.service = service
         self.node = node
-        hasBuiltinScript = text.value == BuiltinFile.backup.text
         return
       }
     }

@@ -26,15 +26,10 @@ extension ClusterBackup {
     return report
   }
 
-  /// Returns the first reason why stopping this node's voter is not safe, if there is one.
+  /// Returns the reason why stopping this node's voter is not safe, if there is one.
   private func warning(aboutStoppedVoterOf group: VoterGroup) -> Diagnostic? {
     let name = group.name
     let alternative = interruptAdvice(for: name)
-    if !job.hasBuiltinScript {
-      return warning(
-        "this copy of the backup script stops a voter of \(name) without asking the others",
-        help: "replace the script's `text` with `builtin: backup`; \(alternative)")
-    }
     guard !group.canAskMajority else { return nil }
     return warning(
       "the backup stops a voter of \(name), and cannot ask the others whether they run",

@@ -31,7 +31,7 @@ struct ClusterBackup {
     }
     let turn = job.stoppedUnits.isEmpty || groups.isEmpty ? nil : turn
     if let turn { node.services[index].tasks = job.service.tasks.map { stagger($0, for: turn) } }
-    guard job.hasBuiltinScript, turn != nil || !dataFromPeers.isEmpty,
+    guard turn != nil || !dataFromPeers.isEmpty,
       let name = VariableName("IMAGEGEN_CLUSTER")
     else { return }
     let text = String(decoding: facts(turn: turn).compact, as: UTF8.self)

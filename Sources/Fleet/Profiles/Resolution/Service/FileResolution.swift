@@ -154,7 +154,7 @@ enum FileResolution {
 
   /// Reports a `text` that is a copy of the backup script, or that puts a list of nodes on one line.
   private static func checkText(_ text: YAMLEntry, ofFile name: Name, using evaluation: inout Evaluation) {
-    if BuiltinFile.isBackupScript(text.value.scalarText ?? "") {
+    if text.value.scalarText?.hasPrefix("#!/bin/bash\n# backup.sh save [--anew] ") == true {
       evaluation.add(
         Diagnostic(
           IntentRules.copiedBackupScript,
