@@ -36,8 +36,7 @@ struct LoaderChoice {
   /// Returns the root's record of a machine whose unified image this publication cannot replace.
   func keptRecord(of machine: BootMachine) -> BootMachine? {
     guard let record = published[machine], !record.unified.isEmpty, !renewsSignatures else { return nil }
-    // A server of 0.4.0 does not say which images are signed, so there `--uki` replaces any.
-    if request.isUnified, request.signingKey != nil || !view.keepsLoaders { return nil }
+    if request.isUnified, request.signingKey != nil { return nil }
     return maker != nil && view.unsignedMachines.contains(record.identity) ? nil : record
   }
 
@@ -75,18 +74,6 @@ struct LoaderChoice {
       if record?.bootsByGRUB == true, request.isArming || !request.isUnified {
         edition.machines[index].bootsByGRUB = true
       }
-    }
-    if !view.servesMokManager { edition.loaders[GRUBTree.mokManager] = nil }
-    if !view.keepsLoaders { adaptToOldServer(&edition) }
-  }
-
-  /// A server of 0.4.0 serves each machine as it is sent, and refuses a field that it does not know.
-  private func adaptToOldServer(_ edition: inout Edition) {
-    edition.resetsLoaders = false
-    edition.machines = edition.machines.map { machine in
-      var result = published.apply(to: machine)
-      if view.rights.onlyPublishes { result.unified.removeAll { $0.nonce != nil } }
-      return result
     }
   }
 }

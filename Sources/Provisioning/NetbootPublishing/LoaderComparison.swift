@@ -51,8 +51,7 @@ struct LoaderComparison {
     _ installed: [String: [UInt8]], with root: any RootAccess, renewal: OfferedCommand
   ) async throws(CommandFailure) -> Diagnostic? {
     let changed = installed.filter { name, bytes in
-      (name != GRUBTree.mokManager || view.servesMokManager)
-        && view.plan.loaders[name]?.digest != SHA256.digest(of: bytes)
+      view.plan.loaders[name]?.digest != SHA256.digest(of: bytes)
     }.keys.sorted()
     guard !changed.isEmpty else { return nil }
     let difference = "the PXE directory does not have this host's version of \(changed.abridged())"
@@ -99,16 +98,11 @@ struct LoaderComparison {
   }
 
   private func checkMokManager(in installed: [String: [UInt8]]) -> Diagnostic? {
-    let isInstalled = installed[GRUBTree.mokManager] != nil
-    guard !isInstalled || !view.servesMokManager else { return nil }
+    guard installed[GRUBTree.mokManager] == nil else { return nil }
     return Diagnostic(
       LoaderRules.outdated,
-      "\(GRUBTree.mokManager), which shim needs after `mokutil --import`, is not published: "
-        + (isInstalled ? "the boot server's imagegen is too old" : "this host does not have it"),
-      at: nil,
-      help: (isInstalled
-        ? "install imagegen 0.6.0 or later there" : "run `apt-get install shim-helpers-amd64-signed`")
-        + ", and publish with --grub again")
+      "\(GRUBTree.mokManager), which shim needs after `mokutil --import`, is not published: this host does not have it",
+      at: nil, help: "run `apt-get install shim-helpers-amd64-signed`, and publish with --grub again")
   }
 }
 

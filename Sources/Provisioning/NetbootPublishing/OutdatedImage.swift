@@ -30,10 +30,8 @@ struct OutdatedImage {
     self.record = record
   }
 
-  /// - Parameters:
-  ///   - root: The root to read the image's keys from, or `nil` if it would refuse that.
-  ///   - location: The value of `--to`.
-  nonisolated(nonsending) func finding(readingFrom root: (any RootAccess)?, at location: String) async
+  /// - Parameter location: The value of `--to`.
+  nonisolated(nonsending) func finding(readingFrom root: any RootAccess, at location: String) async
     -> Diagnostic
   {
     let command = OfferedCommand(
@@ -51,10 +49,9 @@ struct OutdatedImage {
       node: node.name.value.description)
   }
 
-  private nonisolated(nonsending) func describeKeys(in root: (any RootAccess)?) async -> String {
+  private nonisolated(nonsending) func describeKeys(in root: any RootAccess) async -> String {
     let unknown = "may still admit a removed ssh key: "
     guard let overlay = record.overlay else { return unknown + "an image of NixOS has its keys built in" }
-    guard let root else { return unknown + "the boot server's imagegen is too old to tell" }
     do throws(CommandFailure) {
       let current = Set(node.access.allKeys.compactMap { Self.keyData(in: $0.value) })
       let removed = try Self.lines(ofArchive: await root.read(overlay)).filter { line in

@@ -36,9 +36,10 @@ public struct Publication: Sendable {
     let root: any RootAccess = try await location.open(secrets: request.secrets, jobs: request.jobs)
     let keepsImages: Bool = request.isArming || request.loaded != nil
     var view = try await root.look(keepsImages ? .plan : .orders)
+    try view.requireCapableServer(at: request.root)
     site = try SiteChoice(for: request, in: view)
     let changesDHCP = site.changesDHCP(of: view.plan, for: request)
-    if !view.keepsLoaders || changesDHCP, !keepsImages { view = try await root.look(.plan) }
+    if changesDHCP, !keepsImages { view = try await root.look(.plan) }
     let lead: Int = location.host == nil ? 0 : view.now - HostClock.secondsSince1970
     let loaders = try LoaderChoice(for: request, in: view)
     // `--discover none` has to work while some machines are still missing.
@@ -83,7 +84,6 @@ public struct Publication: Sendable {
     for host in selected.siteHosts { report.merge(host.report(on: draft.plan)) }
     if changesDHCP { report.merge(siteCheck.report(onMachinesBeside: edition)) }
     if let note = siteCheck.leaseNote(for: selected.nodes.map(\.node)) { notes.append(note) }
-    notes += site.adaptToOldServer(&edition, mode: draft.plan.dhcp)
     count = edition.machines.count
     isRefused = !request.isTrial && !armed.isEmpty && !request.confirm(armed)
     guard !isRefused, awaits || count > 0 else { return }
@@ -91,9 +91,8 @@ public struct Publication: Sendable {
     if answer.report.hasErrors { (report, registry) = (answer.report, answer.registry) }
     if answer.generation != nil { images.remember() }
     outcome = answer
-    let canRead = view.keepsLoaders || !view.rights.onlyPublishes
     for image in outdated where !report.hasErrors {
-      outdatedImages.add(await image.finding(readingFrom: canRead ? root : nil, at: request.root))
+      outdatedImages.add(await image.finding(readingFrom: root, at: request.root))
     }
     guard !report.hasErrors else { return }
     report.merge(

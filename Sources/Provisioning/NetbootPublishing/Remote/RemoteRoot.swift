@@ -51,13 +51,8 @@ struct RemoteRoot: RootAccess {
     return try await ask(request.asLine, changes: true, RootOutcome.init(json:))
   }
 
-  /// This is a request of its own, because a server of 0.4.0 would ignore a further field of `perform`.
   nonisolated(nonsending) func rollBack(to generation: Int) async throws(CommandFailure) -> RootOutcome {
-    guard try await look(.orders).keepsLoaders else {
-      throw CommandFailure(
-        status: .environment, message: "the imagegen on \(host) cannot roll back to a chosen generation",
-        help: "install imagegen 0.5.0 or later there")
-    }
+    try await look(.orders).requireCapableServer(at: name)
     let request = JSONValue.object(["rollBackTo": .integer(generation)])
     return try await ask(request.asLine, changes: true, RootOutcome.init(json:))
   }
@@ -127,7 +122,7 @@ struct RemoteRoot: RootAccess {
       case _ where changes:
         "the PXE directory has either all of the change or none; look at `\(imagegen: .bootList, "--to", shellWord(name))`"
       case 2, 126, 127:
-        "install imagegen 0.4.0 or later on that host, in the PATH of an ssh command, and check the key's forced command"
+        "install \(ToolVersion.name) on that host, in the PATH of an ssh command, and check the key's forced command"
       default: "nothing was changed; check that `ssh \(shellWord(host))` logs in, and run the command again"
       }
     throw CommandFailure(

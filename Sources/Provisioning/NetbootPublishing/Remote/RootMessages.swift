@@ -44,8 +44,9 @@ extension RootView {
     .object([
       "plan": plan.json, "exists": .bool(exists), "onlyPublishes": .bool(rights.onlyPublishes),
       "fleet": rights.fleet.map { .string("\($0)") }, "now": .integer(now),
-      "unsigned": .strings(unsignedMachines.sorted()), "keepsLoaders": .bool(keepsLoaders),
-      "supportsSites": .bool(supportsSites), "cards": serverCards.map { .array($0.map(\.json)) },
+      "unsigned": .strings(unsignedMachines.sorted()),
+      "keepsLoaders": .bool(true), "supportsSites": .bool(true), "addsExpiries": .bool(true),
+      "cards": serverCards.map { .array($0.map(\.json)) },
       "uncheckedDisks": .strings(ifAny: uncheckedDisks),
       "sightings": .array(sightings.values.map(\.json)),
       "generations": .array(
@@ -72,8 +73,7 @@ extension RootView {
         onlyPublishes: json["onlyPublishes"] == .bool(true), fleet: json["fleet"]?.text.flatMap(Name.init)),
       now: now, sightings: Dictionary(sightings.map { ($0.mac, $0) }) { $1 }, generations: generations,
       uncheckedDisks: uncheckedDisks, unsignedMachines: Set(unsigned),
-      keepsLoaders: json["keepsLoaders"] == .bool(true),
-      supportsSites: json["supportsSites"] == .bool(true),
+      server: ServerAge(ofView: json),
       serverCards: json["cards"] == nil ? nil : json.list("cards", ServerCard.init(json:)))
   }
 

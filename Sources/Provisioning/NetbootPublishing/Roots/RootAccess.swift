@@ -58,15 +58,10 @@ public struct RootView: Sendable {
   public internal(set) var uncheckedDisks: [String] = []
   /// The machines whose unified images have no signature, by `FLEET/NODE`.
   var unsignedMachines: Set<String> = []
-  /// Whether the server lets machines keep their boot loaders by itself, which that of 0.4.0 does not.
-  var keepsLoaders: Bool = true
-  /// Whether the server knows `--dhcp external`, `--http-port`, `--interface` and wirings, which that of 0.5.0 does not.
-  var supportsSites: Bool = true
+  /// What the program on the root's host can do.
+  var server: ServerAge = .current
   /// The network cards of the root's host, or `nil` if they are not known.
   var serverCards: [ServerCard]?
-
-  /// Whether the server accepts `mmx64.efi` as a boot loader, which came with the same version.
-  var servesMokManager: Bool { supportsSites }
 
   /// The machines that are published or were seen.
   public var machines: [ListedMachine] { ListedMachine.all(in: plan, sightings, now: now) }

@@ -3,23 +3,14 @@ internal import Encodings
 internal import FleetModel
 internal import NetbootEmission
 
-/// Resolves `--http-port` and `--interface` against what the boot server has and understands.
+/// Resolves `--http-port` and `--interface` against what the boot server has.
 struct SiteChoice: Sendable {
   /// Each of these two stays as the PXE directory has it if it is `nil`.
   let httpPort: Int?
   let interfaces: [IPAddress]?
-  private let isServerOld: Bool
 
   /// Refuses options that cannot work with this server, before any image is built.
   init(for request: PublishRequest, in view: RootView) throws(CommandFailure) {
-    isServerOld = !view.supportsSites
-    if isServerOld, request.dhcp == .external || request.httpPort != nil || request.interfaces != nil {
-      throw CommandFailure(
-        status: .environment,
-        message:
-          "--dhcp external, --http-port and --interface need a newer imagegen on the boot server",
-        help: "install imagegen 0.6.0 or later there")
-    }
     httpPort = request.httpPort
     guard let words = request.interfaces else {
       interfaces = nil
@@ -54,17 +45,5 @@ struct SiteChoice: Sendable {
     throw .usage(
       "the boot server has no card \(shellWord(word)) that is up and has an IPv4 address",
       help: "give the card's address" + (choices.isEmpty ? "" : ", or one of these names: " + choices))
-  }
-
-  /// Leaves out what a server before 0.6.0 would refuse, and returns notes on what that server cannot do.
-  func adaptToOldServer(_ edition: inout Edition, mode: DHCPMode) -> [String] {
-    guard isServerOld else { return [] }
-    for index in edition.machines.indices { edition.machines[index].wiring = nil }
-    let names = edition.machines.filter { $0.cards.contains { $0.address == nil } }.map(\.identity)
-    guard mode == .proxy, !names.isEmpty else { return [] }
-    return [
-      "the proxy of this boot server may not answer the cards without a static address of \(names.abridged()); "
-        + "install imagegen 0.6.0 or later there"
-    ]
   }
 }
