@@ -45,10 +45,8 @@ public struct PublishedRoot: ~Copyable {
     /// Empty before the first.
     public private(set) var plan = BootPlan()
     public private(set) var generation: Int?
-    /// Whether earlier programs can still read the root, which ends with the next generation.
-    public private(set) var isFirstFormat: Bool = false
-    /// Whether this version of imagegen has written it.
-    public private(set) var isOfThisVersion: Bool = true
+    /// Whether its manifest has an earlier format, which ends with the next generation.
+    public private(set) var hasEarlierFormat: Bool = false
     /// Digests of its files by their paths, where this very version of the tool wrote and checked them.
     var digests: [String: SHA256Digest] = [:]
 
@@ -67,10 +65,10 @@ public struct PublishedRoot: ~Copyable {
           try RootManifest(serving: number, in: root)
         })
       else { throw .unreadable(path: link + "/manifest.json") }
-      (generation, plan, isFirstFormat) = (number, manifest.plan, manifest.isFirstFormat)
-      isOfThisVersion = manifest.json["tool"]?.text == ToolVersion.name
+      (generation, plan) = (number, manifest.plan)
+      hasEarlierFormat = manifest.version < RootManifest.latestVersion
       // Without the list, all files are made again.
-      guard isOfThisVersion, !isFirstFormat,
+      guard manifest.json["tool"]?.text == ToolVersion.name, !hasEarlierFormat,
         let list = try? BootRoot.read("SHA256SUMS", of: number, in: root),
         SHA256.digest(of: list).description == manifest.json["files"]?.text
       else { return }
@@ -131,7 +129,7 @@ public struct PublishedRoot: ~Copyable {
 
   private func manifest(of plan: BootPlan, _ number: Int, files: SHA256Digest) -> [UInt8] {
     var writer = JSONObjectWriter(capacity: 1000 * plan.machines.count)
-    writer.add("version", .integer(RootManifest.version(for: plan)))
+    writer.add("version", .integer(RootManifest.latestVersion))
     writer.add("generation", .integer(number))
     writer.add("tool", .string(ToolVersion.name))
     writer.add("files", .string(files.description))

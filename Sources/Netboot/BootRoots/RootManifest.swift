@@ -4,15 +4,13 @@ internal import NetbootEmission
 
 /// The `manifest.json` of a generation.
 struct RootManifest {
-  private static let latestVersion: Int = 3
-
-  /// Returns the oldest format that holds a plan, so that 0.5.0 can still read all plans that it would serve correctly.
-  static func version(for plan: BootPlan) -> Int { plan.hasSiteSettings ? latestVersion : 2 }
+  /// The format that is written. All earlier ones are read.
+  static let latestVersion: Int = 3
 
   let json: JSONValue
   private(set) var plan: BootPlan
 
-  var isFirstFormat: Bool { json["version"]?.number == 1 }
+  var version: Int { json["version"]?.number ?? 0 }
 
   /// `nil` if there is none, or none that this version understands.
   init?(of number: Int, in root: String) throws(HostError) {
@@ -28,7 +26,7 @@ struct RootManifest {
   /// which the generation before the order still says.
   init?(serving number: Int, in root: String) throws(HostError) {
     try self.init(of: number, in: root)
-    guard isFirstFormat else { return }
+    guard version == 1 else { return }
     var armed: [Int] = plan.machines.indices.filter {
       plan.machines[$0].state == .armed && plan.machines[$0].history.content == .unknown
     }

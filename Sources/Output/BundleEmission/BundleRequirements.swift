@@ -35,7 +35,7 @@ struct BundleRequirements {
         fingerprint: nil)
     }
     if node.machine.memory.span != nil { manifest.memory = Int(clamping: node.machine.memory.bytes) }
-    manifest.hasStrictLibrarySearch = mayShipDynamicProgram
+    manifest.hasStrictLibrarySearch = true
     manifest.users = users
     if !node.target.isNixOS { manifest.host = host }
     manifest.ports = node.services.flatMap(node.portRows)
@@ -54,7 +54,6 @@ struct BundleRequirements {
     }
     let countedGroups = manifest.countedQuorums.map(\.group)
     manifest.peers = node.memberships.flatMap { peers(of: $0, countedGroups: countedGroups) }
-    manifest.omitRedundantPeerGroups()
     return manifest
   }
 
@@ -65,14 +64,6 @@ struct BundleRequirements {
     return volumes.map { volume in
       let bytes: UInt64 = if case .bytes(let count) = volume.size.value { count.bytes } else { 0 }
       return BundleManifest.Mount(path: volume.mountPoint.value, format: volume.format.value, bytes: bytes)
-    }
-  }
-
-  /// Only such a bundle asks for the strict library search, so that earlier installers can still read the others.
-  private var mayShipDynamicProgram: Bool {
-    let directories = node.services.flatMap(\.directories).map(\.path.value)
-    return node.services.flatMap(\.programs).contains { program in
-      program.payload?.interpreter == .loader || directories.contains(where: program.path.value.isAtOrBelow)
     }
   }
 
@@ -215,19 +206,6 @@ struct BundleRequirements {
   private func unit(of group: QuorumGroup) -> String {
     let service = node.services.first { $0.name.value == group.service.value }
     return service?.unit ?? "\(group.service.value).service"
-  }
-}
-
-extension BundleManifest {
-  /// Removes the group names of the peers if their ports tell the same, so that earlier installers can read the bundle.
-  fileprivate mutating func omitRedundantPeerGroups() {
-    var unnamed = self
-    for index in peers.indices { unnamed.peers[index].group = nil }
-    let endpoint = { (peer: Peer) in "\(peer.host) \(peer.port)" }
-    let isUnambiguous = countedQuorums.allSatisfy { quorum in
-      unnamed.peers(of: quorum).map(endpoint) == peers(of: quorum).map(endpoint)
-    }
-    if isUnambiguous { self = unnamed }
   }
 }
 

@@ -4,9 +4,9 @@ import BundleEmission
 import Bundles
 import Diagnostics
 import Digests
+import Encodings
 import FleetModel
 import Host
-import Encodings
 import Requirements
 import Testing
 
@@ -118,7 +118,7 @@ import Testing
       #"{"bytes":10737418240,"path":"var/lib/unibus"}"#,
       #"{"create":false,"name":"unibus"}"#,
       #"{"port":8470,"proto":"tcp","unit":"membershipd-cluster.service"}"#,
-      #"{"host":"homer.bus.example","name":"homer","port":6250,"proto":"tcp"}"#,
+      #"{"group":"control","host":"homer.bus.example","name":"homer","port":6250,"proto":"tcp"}"#,
       #"{"group":"control","lone_node_serves":false,"need":2,"size":3,"unit":"membershipd-cluster.service","votes":true}"#,
       #"{"after":[],"enable":true,"health":{"ready":{"fields":{"status":"ok"},"kind":"http","quorum":"control","url":"https://127.0.0.1:8470/healthz"}},"name":"membershipd-cluster.service","reads":["opt/unibus/cluster.env","opt/unibus/membershipd"],"requires":[],"role":"daemon","start_seconds":90,"stop_seconds":90}"#,
       #""class":"env""#, #""path":"opt/unibus/cluster.env""#, #""user":"unibus""#,

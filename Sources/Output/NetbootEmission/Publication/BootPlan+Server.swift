@@ -29,11 +29,6 @@ extension BootPlan {
   /// The host and port in the URLs of UEFI HTTP boot. A port in `--server` takes precedence.
   var httpBootServer: String? { server.map { portOfServer == nil ? $0 + portSuffix : $0 } }
 
-  /// Whether a program before 0.6.0 would serve this plan wrongly.
-  public var hasSiteSettings: Bool {
-    dhcp == .external || httpPorts != [Self.defaultHTTPPort] || !interfaces.isEmpty
-  }
-
   /// Returns the host and port that take a machine's reports, or `nil` if the answer of DHCP leads there.
   ///
   /// - Parameter wiring: This is `nil` for an unknown machine.

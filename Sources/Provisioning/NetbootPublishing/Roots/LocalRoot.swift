@@ -205,13 +205,11 @@ public struct LocalRoot: RootAccess {
 extension RootOutcome {
   mutating func record(_ number: Int, over former: PublishedRoot.Served) {
     generation = number
-    if former.isFirstFormat { warnings.append(Self.newFormatWarning(unreadableUpTo: "0.3.0")) }
-  }
-
-  static func newFormatWarning(unreadableUpTo version: String) -> String {
-    "the PXE directory has a new format now, which imagegen \(version) and earlier cannot read\n"
-      + "  help: upgrade imagegen on the boot server, and restart its service for reports: "
-      + "`sudo systemctl restart imagegen-boot-reports`, or your own `imagegen boot reports --follow`; "
-      + "it reads its log from the start, so no report is lost"
+    guard former.hasEarlierFormat else { return }
+    warnings.append(
+      "the PXE directory has a new format now, which imagegen 0.5.0 and earlier cannot read\n"
+        + "  help: upgrade imagegen on the boot server, and restart its service for reports: "
+        + "`sudo systemctl restart imagegen-boot-reports`, or your own `imagegen boot reports --follow`; "
+        + "it reads its log from the start, so no report is lost")
   }
 }

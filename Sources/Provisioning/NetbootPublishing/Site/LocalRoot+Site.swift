@@ -6,9 +6,6 @@ extension LocalRoot {
   func describeSiteChanges(
     from former: PublishedRoot.Served, to plan: BootPlan, isTrial: Bool = false, in outcome: inout RootOutcome
   ) {
-    if plan.hasSiteSettings, !former.plan.hasSiteSettings, !former.isOfThisVersion, !former.isFirstFormat {
-      outcome.warnings.append(RootOutcome.newFormatWarning(unreadableUpTo: "0.5.0"))
-    }
     let formerLines = SiteDHCPLines(for: former.plan)
     if isTrial {
       guard SiteDHCPLines(for: plan) != formerLines else { return }
