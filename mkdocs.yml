@@ -86,7 +86,6 @@ nav:
       - Commands: reference/commands.md
       - reference/profile-keys.md
       - reference/nixos-keys.md
-      - reference/versions.md
       - reference/output.md
       - reference/units.md
       - reference/sandboxes.md
