@@ -94,7 +94,7 @@ struct ReadinessWatch {
       let initialCount = initialRestartCounts[unit.name] ?? status.restartCount
       initialRestartCounts[unit.name] = initialCount
       if status.isDown, status.exitCount - initialCount >= attempts {
-        return status.crashError(restartCount: status.restartCount)
+        return status.attemptsError(restartCount: status.restartCount)
       }
     }
     return nil

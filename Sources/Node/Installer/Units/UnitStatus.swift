@@ -58,4 +58,10 @@ struct UnitStatus {
     InstallerError(
       .rolledBack, "\(name) \(exitDescription) (restarts: \(restartCount)); its journal says why", unit: name)
   }
+
+  /// Returns the error for a service that has used up the start attempts that its profile allows.
+  func attemptsError(restartCount: Int) -> InstallerError {
+    let error = crashError(restartCount: restartCount)
+    return error.replacing(message: error.message + ", and `start.attempts` can allow more starts")
+  }
 }

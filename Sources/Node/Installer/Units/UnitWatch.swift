@@ -245,7 +245,9 @@ struct UnitWatch {
     let firstFailureTime = failingSince ?? now
     failingSince = firstFailureTime
     if now - firstFailureTime >= Self.failFastSeconds * 1000 {
-      throw diagnoseFailure(of: late[0], afterSeconds: Self.failFastSeconds)
+      let error = diagnoseFailure(of: late[0], afterSeconds: Self.failFastSeconds)
+      throw error.replacing(
+        message: error.message + "; a service that needs longer gets it with `start.timeout`")
     }
   }
 

@@ -108,6 +108,7 @@ final class WatchedUnit {
     }
     let isCrashLooping = exitLimit.map { status.exitCount >= $0 } ?? status.isCrashLooping
     if isCrashLooping, !needsOtherNodes, let lastCrash {
+      if exitLimit != nil { throw lastCrash.attemptsError(restartCount: status.restartCount) }
       throw lastCrash.crashError(restartCount: status.restartCount)
     }
     let wasNeverActive = status.lastActivation != nil && status.lastActivation == initialStatus.lastActivation
