@@ -60,7 +60,7 @@ import Testing
     var paragraphs = [
       "# Commands",
       """
-      This page has every command with its options, as `imagegen COMMAND --help` prints them. Former spellings that still work
+      This page has every command with its options, as `imagegen COMMAND --help` prints them. A few options that messages offer
       are left out; with `IMAGEGEN_HELP=all` in the environment, the help lists them too.
       """, "<!-- Generated from the table of commands by CommandPageTests. -->",
     ]
