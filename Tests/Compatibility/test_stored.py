@@ -17,7 +17,6 @@ class StoredFiles(unittest.TestCase):
 
     version = "f6bdaba"
     needs_consent = True
-    needs_migration = True
 
     @classmethod
     def setUpClass(cls):
@@ -104,8 +103,10 @@ class StoredFiles(unittest.TestCase):
         self.assertEqual(self.files("pxe"), before)
 
         output = self.run_line("imagegen boot disarm node01 --to pxe 2>&1")
-        self.assertEqual(bool(re.search("restart.*reports", output)), self.needs_migration, output)
+        self.assertRegex(output, "restart.*reports")
         for path, (_, script) in self.files("pxe/current/http/mac").items():
+            if "had no expiry" in output:
+                script = re.sub(rb" imagegen\.valid=\S+", b"", script)
             self.assertEqual(*(re.findall(rb"(?m)^(?:kernel|initrd) .*", text) for text in (script, scripts[path][1])))
         self.assert_states_are_kept(nonce)
         (self.directory / "access.log").write_text(f'"GET /report/node02/installed?{nonce} HTTP/1.1"\n')
@@ -310,6 +311,7 @@ class SharedFiles(ExtendedFiles):
         for kind in self.image_formats:
             # The installer is refused after the file has been looked at, and before anything is fetched.
             line = f"cd images && XDG_CACHE_HOME=$PWD/cache imagegen image web1 --format {kind} --installer ../image/bzImage"
+            line += " --yes" if kind == "iso" else ""
             self.assertIn("is not a static program", self.places.programs.run(line, self.directory)[2])
             (self.directory / f"images/out/.images/shop/web1.{kind}").touch()
             self.assertIn("is not replaced", self.places.programs.run(line, self.directory)[2])
@@ -472,9 +474,7 @@ class RackAndBackupFiles(ShippedFiles):
 
     version = "ba596261"
     disk_guard = "readsDisks"
-    # Its boot roots have the second format already.
-    needs_migration = False
-    site_bundle_format = "imagegen.bundle/3"
+    has_copied_backup_script = True
 
     def test_the_record_of_a_build_step_vouches_for_its_output(self):
         # The name of a step's directory depends on where the checkout is, so a build has to show the present name.
@@ -530,9 +530,14 @@ class RackAndBackupFiles(ShippedFiles):
     # Backups
 
     def test_the_profiles_of_init_build_a_release_with_https_and_a_backup(self):
-        self.run_line("cd site && echo /srv/restic | imagegen secrets set shop/backup-repository && imagegen build shop")
+        self.run_line("cd site && echo /srv/restic | imagegen secrets set shop/backup-repository")
+        if self.has_copied_backup_script:
+            self.assertRegex(self.run_line("cd site && imagegen build shop 2>&1", 1), r"(?s)error\[PR150\].*`builtin: backup`")
+            backup = self.directory / "site/profiles/shop/services/backup.yaml"
+            backup.write_text(re.sub(r"text: \|\n(      .*\n|\n)+", "builtin: backup\n", backup.read_text()))
+        self.run_line("cd site && imagegen build shop")
         content = self.run_line("tar -xOf site/out/shop/web1/bundle/*.tar")
-        for text in self.site_bundle_format, "shop.example.org", "DIRECTORIES=/var/lib/shop\n", "restic restore":
+        for text in "imagegen.bundle/4", "shop.example.org", "DIRECTORIES=/var/lib/shop\n", "restic restore":
             self.assertTrue(text in content, text)
 
     def test_a_node_does_not_take_the_files_of_a_failed_restore_for_its_data(self):
@@ -555,7 +560,7 @@ class VaultAndNixOSFiles(RackAndBackupFiles):
     """
 
     version = "1e6b610a"
-    site_bundle_format = "imagegen.bundle/4"
+    has_copied_backup_script = False
     bundle = "vault/out/vault/store1/bundle/store1-0.1.0.tar"
 
     def read_manifest(self):
@@ -777,6 +782,35 @@ class MeshAndSiteFiles(VaultAndNixOSFiles):
                 self.assertIn(f"imagegen.nonce={nonce}", self.text(f"annex/{root}/current/http/mac/52-54-00-00-03-01.ipxe"))
         machines = json.loads(self.annex("boot list --to without-expiry --format json"))["machines"]
         self.assertEqual([(machine["state"], machine.get("expires")) for machine in machines], [("armed", None), ("discover", None)])
+
+    def test_an_installation_that_nobody_meant_to_last_gets_one_day_at_any_write(self):
+        def order():
+            return self.plan("without-key")["machines"]["annex/a1"]["order"]
+
+        self.assertIn("annex/a1: its pending installation has no expiry", self.annex("boot list --to without-key"))
+        self.annex("publish a3 --ipxe ../loaders --to without-key --dry-run")
+        self.run_line("cp -a annex/without-key stored")
+        for words in "publish a3 --ipxe ../loaders", "boot rollback":
+            with self.subTest(words):
+                self.run_line("rm -r annex/without-key && cp -a stored annex/without-key")
+                self.assertNotIn("valid", order())
+                self.assertIn("annex/a1 had no expiry", self.annex(f"{words} --to without-key 2>&1"))
+                start, end = order()["valid"]
+                self.assertEqual(end - start, 86400)
+                self.assertIn(f"imagegen.valid={start}-{end}", self.text("annex/without-key/current/http/mac/52-54-00-00-03-01.ipxe"))
+        self.run_line("cd annex && touch log && faketime -m --exclude-monotonic '+25 hours' imagegen boot reports log --to without-key")
+        self.assertNotIn("order", self.plan("without-key")["machines"]["annex/a1"])
+
+    def test_an_armed_image_without_the_check_of_additional_disks_is_named_until_it_is_renewed(self):
+        warning = "annex/a1: its boot image lacks the check of additional disks"
+        for words in "boot list", "publish a3 --ipxe ../loaders":
+            self.assertNotIn("additional disks", self.annex(f"{words} --to without-expiry 2>&1"))
+            said = self.annex(f"{words} --to without-key 2>&1")
+            self.assertIn(warning, said)
+        renewal = re.search(f"{warning}.*?run `imagegen ([^`]*)`", said)[1]
+        self.assertNotIn("additional disks", self.annex(f"{renewal} --ipxe ../loaders 2>&1"))
+        listed = json.loads(self.annex("boot list --to without-key --format json"))
+        self.assertEqual((listed["machines"][0]["state"], listed["uncheckedDisks"]), ("armed", []))
 
 
 if __name__ == "__main__":

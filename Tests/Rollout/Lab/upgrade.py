@@ -1,11 +1,14 @@
 """Nodes that earlier versions set up."""
 
 import json
+import re
 import subprocess
 import sys
 
 import containers
 import etcd
+import homes
+import lockout
 import oci
 import trees
 from lab import NODES, ROOT, LabCase
@@ -125,6 +128,12 @@ class DeployedByFifthVersion(Deployed):
     commit, version = "1e6b610a", "0.5.0"
 
 
+class DeployedBySixthVersion(Deployed):
+    """The same with 1f426925."""
+
+    commit, version = "1f426925", "0.6.0"
+
+
 class Trees(trees.SiteCase):
     """0bc554ba left what was written into a tree in the release of that time."""
 
@@ -230,3 +239,38 @@ class ContainersOfFifthVersion(Containers):
     """The same with 1e6b610a."""
 
     commit = "1e6b610a"
+
+
+class FleetWithoutKey(LabCase):
+    """1f426925 gave a fleet without the key `imagegen` its oldest behaviour. The profile stays unchanged."""
+
+    example, fleet, nodes, offered = homes.Homes.example, homes.Homes.fleet, homes.Homes.nodes, ("nftables",)
+
+    def test_each_service_keeps_its_data_and_access_or_the_rollout_refuses(self):
+        lab = self.lab
+        lab.run(WITHOUT_VERSION + "; rm profiles/shop/nodes/web2.yaml")
+        lab.edit("fleet.yaml", "defaults:", "defaults:\n  firewall: true")
+        lab.edit("nodes/web1.yaml", "services: .*", "services: [notes, forge, ssh]")
+        forge = homes.NOTES.replace("notes", "forge") + "user: forge\nwrites: [/srv/forge]\nstate: {data: 1MiB}\n"
+        (lab.profiles / "services/forge.yaml").write_text(forge)
+        (lab.profiles / "services/ssh.yaml").write_text(lockout.SSH.format(unit="ssh.service", port="from: [peers]"))
+        lab.on("web1", "useradd --system --create-home --home-dir /srv/forge forge")
+        lab.run(f"""export IMAGEGEN={programs('1f426925', 'imagegen', 'imagegen-install')}/imagegen
+            imagegen secrets shop; imagegen deploy shop --yes --pin web1={lab.fingerprint('web1')}""")
+        lab.on("web1", "echo one >>/var/lib/notes/records")
+
+        def assert_state(version, starts):
+            self.assertEqual(lab.versions(), [version])
+            self.assertEqual(lab.run("imagegen run web1 -c 'cat /var/lib/notes/records; wc -l </srv/forge/starts'").split(),
+                             ["one", str(starts)])
+
+        version = lab.next_version()
+        said = lab.deploy(status=1)
+        self.assertEqual(re.findall(r"error\[(\w+)\]", said), ["RO202"])
+        assert_state("0.1.0", 1)
+        lab.edit("services/forge.yaml", r"\Z", homes.printed_line(said))
+        lab.deploy()
+        assert_state(version, 2)
+        self.assertEqual(lab.on("web1", "cat /var/lib/notes/served"), "one")
+        lab.roll_back()
+        assert_state("0.1.0", 3)
