@@ -49,15 +49,6 @@ public enum EnclosedFiles {
     return report
   }
 
-  /// Those of these directories that a file of the release would have created for root.
-  static func enclosing(among written: [WrittenDirectories.Directory], on node: Node) -> [WrittenDirectories
-    .Directory]
-  {
-    let owned: [WrittenDirectories.Directory] = written.filter { $0.owner != .root }
-    let files: [File] = owned.isEmpty ? [] : files(of: node)
-    return owned.filter { directory in files.contains { encloses(directory, $0, on: node) } }
-  }
-
   private static func encloses(_ directory: WrittenDirectories.Directory, _ file: File, on node: Node) -> Bool
   {
     isInside(file, directory.path.value.description) && !isLinked(file, into: directory.path.value, on: node)

@@ -63,11 +63,6 @@ extension NodeUnits {
     for directory in written.all where written.usesTemporaryFiles {
       add(.directory, directory.path, WrittenDirectories.mode, directory.owner)
     }
-    // The installer has created these for root, so leaving them alone would lock their service out.
-    for directory in EnclosedFiles.enclosing(among: written.all, on: node) {
-      add(.directory, directory.path, WrittenDirectories.mode, directory.owner)
-      lines[directory.path.value]?.isLeftAlone = false
-    }
     for admin in node.access.admins where node.target.hasApt {
       guard let home = TargetPath("/home/\(admin.name.value)") else { continue }
       add(.directory, Sourced(home, admin.name.origin), FileMode(0o700), admin.name.value)
