@@ -44,7 +44,9 @@ struct UnitChange: Sendable {
   private static func shippedDefinitions(of node: Node) -> [String: UnitDefinition] {
     var texts: [String: String] = [:]
     for file in NodeUnits.units(for: node).value ?? [] { texts[file.name] = file.text }
-    for file in NodeUnits.dropIns(for: node).value ?? [] { texts[file.name + ".d/imagegen.conf"] = file.text }
+    for file in NodeUnits.dropIns(for: node).value ?? [] {
+      texts[BundleManifest.Unit.dropIn(of: file.name)] = file.text
+    }
     for file in node.services.flatMap(\.files) {
       let path = file.path.value.relative
       guard case .text(let text) = file.content, path.hasPrefix(ReleaseChange.unitFolder) else { continue }
