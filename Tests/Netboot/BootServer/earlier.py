@@ -16,6 +16,7 @@ from upgrade import programs
 
 EARLIER = pathlib.Path(os.environ.get("EARLIER") or programs("0bc554ba", "imagegen") / "imagegen").resolve()
 FIFTH_VERSION = (programs("1e6b610a", "imagegen") / "imagegen").resolve()
+SIXTH_VERSION = (programs("1f426925", "imagegen") / "imagegen").resolve()
 
 
 class Forgetting(OfficeCase):
@@ -108,3 +109,19 @@ class FifthVersion(ServerCase):
         self.assertIn("rack/n2", self.imagegen("boot list", to=self.operator))
         self.imagegen("boot disarm n2", to=self.operator)
         self.assert_boots(DISK, IMAGE)
+
+
+class SixthVersion(ServerCase):
+    """A server of 0.6.0 serves every publication, but gives no pending installation an expiry."""
+
+    def test_it_is_refused_only_while_an_installation_would_stay_armed_for_ever(self):
+        self.office.script("server/bin/imagegen", f'exec {SIXTH_VERSION} "$@"')
+        self.office.check_out(Fleet.of(2, version="0.3.0"))
+        self.imagegen("publish --all", to=self.operator)
+        self.office.run(self.office.line("boot arm n2").replace("imagegen", str(SIXTH_VERSION), 1))
+        self.assertRegex(self.refused("publish --all", to=self.operator), "(?s)rack/n2 an expiry.*upgrade")
+        self.assertIn("rack/n2: its pending installation has no expiry", self.imagegen("boot list", to=self.operator))
+        self.imagegen("boot disarm n2", to=self.operator)
+        self.imagegen("boot arm n1 --yes", to=self.operator)
+        self.imagegen("publish --all", to=self.operator)
+        self.assert_boots(ARMED, IMAGE)
