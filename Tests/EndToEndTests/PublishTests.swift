@@ -243,9 +243,9 @@ import Testing
         try listed().contains("its pending installation has --wipe for srv")
           && listed().contains("its pending installation expires at"))
       #expect(try place.text("pxe/current/manifest.json").contains("imagegen.wipe=srv"))
-      #expect(
-        try place.run(arm + ["--wipe", "srv", "--expires", "never"]).errors.contains(
-          "was armed with --expires"))
+      // Only an option that was left out gets a note, and `--expires never` is a choice.
+      #expect(try place.run(arm).errors.contains("was armed with --wipe srv"))
+      #expect(try !place.run(arm + ["--wipe", "srv", "--expires", "never"]).errors.contains("was armed with"))
       try place.edit("profiles/plasmacloud/nodes/node01.yaml", "{srv: rest}", "{srv: rest}, keep: true")
       #expect(try publish(place, "plasmacloud/node01").errors.contains("is no longer armed"))
       #expect(try !listed().contains("its pending installation"))

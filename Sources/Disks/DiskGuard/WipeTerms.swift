@@ -17,10 +17,9 @@ public struct WipeTerms: Hashable, Sendable {
       + (validity.map { ["imagegen.valid=\($0.lowerBound)-\($0.upperBound)"] } ?? [])
   }
 
-  /// The options that earlier terms had, and these lack.
+  /// The `--wipe` options that earlier terms had, and these lack.
   public func dropped(from earlier: WipeTerms) -> [String] {
     earlier.named.filter { !named.contains($0) }.map { "--wipe \($0)" }
-      + (earlier.validity != nil && validity == nil ? ["--expires"] : [])
   }
 
   /// What the order does with each disk of its node.
