@@ -59,10 +59,25 @@ class Homes(LabCase):
         self.deploy("notes", reordered + line)
         self.assertEqual(self.starts("/var/lib/notes"), 2)
         self.refused("notes", reordered)
-        self.deploy("notes", reordered, "--start-empty")
+        said = self.deploy("notes", reordered, "--start-empty")
+        self.assertIn("the HOME of notes moves from /var/lib/notes to /var/lib/notes-cache", said)
         self.assertEqual(self.starts("/var/lib/notes-cache"), 1)
-        self.lab.roll_back()
+        self.assertIn("the HOME of notes moves from /var/lib/notes-cache to /var/lib/notes", self.lab.roll_back())
         self.assertEqual(self.starts("/var/lib/notes"), 3)
+        said = self.refused("notes", reordered)
+        self.assertIn("the other files that are in /var/lib/notes-cache", said)
+        self.assertNotIn("copy them", said)
+
+    def test_the_printed_edit_fits_the_variables_that_the_service_has(self):
+        self.lab.edit("fleet.yaml", r"\Z", "secrets: {token: {kind: hex32}}\n")
+        self.lab.run("imagegen secrets shop")
+        vault = NOTES + "user: vault\ncredentials: {token: {secret: token}}\nenvironment: {TOKEN: {secret-value: token}}\n"
+        self.begin("vault", vault + DATA)
+        self.assertIn("add `HOME: /var/lib/vault` to the `environment`", self.refused("vault", vault + CACHE_FIRST))
+        raw = vault + CACHE_FIRST + "unit: {Service: {Environment: HOME=/var/lib/vault-cache}}\n"
+        self.assertIn("write `HOME=/var/lib/vault` in the `Environment`", self.refused("vault", raw))
+        self.deploy("vault", raw.replace("HOME=/var/lib/vault-cache", "HOME=/var/lib/vault"))
+        self.assertEqual(self.starts("/var/lib/vault"), 2)
 
     def test_each_instance_of_a_dynamic_user_keeps_its_own_home(self):
         worker = NOTES + "instances: [a, b]\n"

@@ -69,6 +69,7 @@ extension DeploymentPlan {
           ? "moves the files in \(directory.path) aside"
           : "uses the data that is in \(directory.path), \(directory.lastWriteDescription)"
       }
+      notes += step.unitComparison.uninspectedHomes.map(\.note)
       notes += step.directoriesLeavingBackup.map { "\($0) leaves the backup" }
       notes += step.nixosData?.directoriesToSetAside.map { "moves the files in \($0) aside" } ?? []
       notes += emptyData(of: step).map { "\($0) starts empty" }

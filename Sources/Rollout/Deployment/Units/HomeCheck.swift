@@ -40,31 +40,43 @@ struct HomeCheck {
     let former = terminalSafe(move.former.path)
     let next = move.next.map { terminalSafe($0.path) }
     let losesDirectory = plan.dataChanges.pathsLeftBehind(on: node.name).contains(move.former.path)
-    let choices: [String?] = [
+    var choices = [
       "to keep them, \(edit(keeping: move.former, in: move.service))"
-        + (losesDirectory ? ", and keep that directory in `state` or `writes`" : ""),
-      next.map { "or stop \(service) and move them to \($0)" },
-      "to start without them, \(startEmptyHelp)",
+        + (losesDirectory ? ", and keep that directory in `state` or `writes`" : "")
     ]
+    if let next, move.hasFilesAtDestination {
+      choices.append("to start with the other files that are in \(next), \(startEmptyHelp)")
+    } else {
+      // A rollback returns to the former directory, so the files have to stay there too.
+      if let next { choices.append("or stop \(service) and copy them to \(next) with `cp -a`") }
+      choices.append("to start without them, \(startEmptyHelp)")
+    }
     return node.finding(
       DataRules.homeLeftBehind,
       message: "would start \(service) \(next.map { "with HOME in \($0)" } ?? "without a HOME"), "
         + "while its files in \(former) are left behind",
-      help: choices.compactMap(\.self).joined(separator: "; "))
+      help: choices.joined(separator: "; "))
   }
 
   /// Returns the edit of a service's profile after which it keeps a home.
   private func edit(keeping home: UnitHome, in service: Service) -> String {
     let name = service.name.value
+    let assignment = Self.yamlText(for: "HOME=" + home.pattern)
+    if service.rawDirectives.contains(where: { $0.key == "Environment" && $0.value.value.contains("HOME=") })
+    {
+      return "write `\(assignment)` in the `Environment` under the `unit` of \(name)"
+    }
     // Only a raw directive can give each instance a value of its own.
-    guard !home.pattern.contains("%i") else {
-      return "add `unit: {Service: {Environment: \(Self.yamlText(for: "HOME=" + home.pattern))}}` to \(name)"
+    if home.pattern.contains("%i") {
+      return service.rawDirectives.isEmpty
+        ? "add `unit: {Service: {Environment: \(assignment)}}` to \(name)"
+        : "add `Environment: \(assignment)` to `Service` under the `unit` of \(name)"
     }
     let entry = "HOME: " + Self.yamlText(for: home.path)
     if service.plainVariables.contains(where: { $0.name.value.description == "HOME" }) {
       return "change the variable of \(name) to `\(entry)`"
     }
-    return service.environment.contains { $0.name.span != nil }
+    return service.secretEnvironment != nil || service.environment.contains { $0.name.span != nil }
       ? "add `\(entry)` to the `environment` of \(name)" : "add `environment: {\(entry)}` to \(name)"
   }
 

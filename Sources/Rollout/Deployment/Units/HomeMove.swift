@@ -9,32 +9,47 @@ struct HomeMove: Sendable {
   let former: UnitHome
   /// The next `HOME`, or `nil` if the service has none.
   let next: UnitHome?
+  /// Whether the next `HOME` has files already. It is false until the node has been asked.
+  var hasFilesAtDestination: Bool = false
 
-  /// Returns the move of each unit of a node's services. A container's `HOME` is not a directory of the node.
-  static func all(on node: FleetNode, changes: [UnitChange], definitions: UnitDefinitions) -> [HomeMove] {
-    node.profile.services.flatMap { service -> [HomeMove] in
+  /// The line of the plan.
+  var note: String {
+    let destination = next.map { "moves from \(former.path) to \($0.path)" } ?? "leaves \(former.path)"
+    return "the HOME of \(service.name.value) \(destination), without its files"
+  }
+
+  /// Returns the move of each unit of a step's services. A container's `HOME` is not a directory of the node.
+  static func all(in step: DeploymentStep, changes: [UnitChange], definitions: UnitDefinitions) -> [HomeMove]
+  {
+    step.node.profile.services.flatMap { service -> [HomeMove] in
       if case .container = service.kind { return [] }
       return changes.filter { service.startedUnits.contains($0.unit) }.compactMap { change in
-        HomeMove(of: service, on: node, change: change, definitions: definitions)
+        HomeMove(of: service, in: step, change: change, definitions: definitions)
       }
     }
   }
 
   /// Returns `nil` if the unit keeps its home, or had none that it could use.
-  private init?(of service: Service, on node: FleetNode, change: UnitChange, definitions: UnitDefinitions) {
+  private init?(
+    of service: Service, in step: DeploymentStep, change: UnitChange, definitions: UnitDefinitions
+  ) {
     guard let active = change.active, let nextDefinition = change.next,
       let former = UnitHome(
         of: change.unit, definition: active, homesByFile: definitions.homesByFile,
         homesByAccount: definitions.homesByAccount), !former.isHidden
     else { return nil }
     var homesByFile = definitions.homesByFile
-    if let file = service.environmentFile {
-      homesByFile[file.path.value.description] =
-        file.entries.last { $0.name.value.description == "HOME" }?.value.value
+    var homesByAccount = definitions.homesByAccount
+    // The profile does not describe the release to which a node rolls back.
+    if step.rollbackTarget == nil {
+      if let file = service.environmentFile {
+        homesByFile[file.path.value.description] =
+          file.entries.last { $0.name.value.description == "HOME" }?.value.value
+      }
+      homesByAccount = Self.nextHomes(ofAccountsOn: step.node, now: homesByAccount, active: active)
     }
     let next = UnitHome(
-      of: change.unit, definition: nextDefinition, homesByFile: homesByFile,
-      homesByAccount: Self.nextHomes(ofAccountsOn: node, now: definitions.homesByAccount, active: active))
+      of: change.unit, definition: nextDefinition, homesByFile: homesByFile, homesByAccount: homesByAccount)
     guard next?.path != former.path else { return nil }
     self.service = service
     self.former = former

@@ -6,6 +6,8 @@ internal import NodeConnections
 /// What comparing a node's active units with its next ones has shown.
 struct UnitComparison: Sendable {
   var changes: [UnitChange] = []
+  /// The services whose `HOME` moves, in a rollout that does not look for their files.
+  var uninspectedHomes: [HomeMove] = []
   /// The services whose `HOME` moves away from their files.
   var abandonedHomes: [HomeMove] = []
   /// Why the node could not be inspected, if it could not.
@@ -54,10 +56,12 @@ struct UnitInspector: Sendable {
       of: units, nextDirectory: step.nextUnitDirectory, on: node.host)
     guard let definitions else { return UnitComparison(error: "cannot read its units: \(outcome.message)") }
     var comparison = UnitComparison(changes: UnitChange.all(of: units, in: step, definitions: definitions))
-    guard inspectsHomes else { return comparison }
-    for move in HomeMove.all(on: node, changes: comparison.changes, definitions: definitions) {
-      try await inspect(move, on: node.host, addingTo: &comparison)
+    let moves = HomeMove.all(in: step, changes: comparison.changes, definitions: definitions)
+    guard inspectsHomes else {
+      comparison.uninspectedHomes = moves
+      return comparison
     }
+    for move in moves { try await inspect(move, on: node.host, addingTo: &comparison) }
     return comparison
   }
 
@@ -77,6 +81,9 @@ struct UnitInspector: Sendable {
       comparison.error = "cannot read /etc/skel: \(skeleton.outcome.message)"
       return
     }
-    if former.files > skeletonCount { comparison.abandonedHomes.append(move) }
+    guard former.files > skeletonCount else { return }
+    var move = move
+    move.hasFilesAtDestination = contents.dropFirst().contains { !$0.isEmpty }
+    comparison.abandonedHomes.append(move)
   }
 }
