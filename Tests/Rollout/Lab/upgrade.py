@@ -253,7 +253,8 @@ class FleetWithoutKey(LabCase):
         lab.edit("nodes/web1.yaml", "services: .*", "services: [notes, forge, ssh]")
         forge = homes.NOTES.replace("notes", "forge") + "user: forge\nwrites: [/srv/forge]\nstate: {data: 1MiB}\n"
         (lab.profiles / "services/forge.yaml").write_text(forge)
-        (lab.profiles / "services/ssh.yaml").write_text(lockout.SSH.format(unit="ssh.service", port="from: [peers]"))
+        # The operator of a lab has a link-local address.
+        (lab.profiles / "services/ssh.yaml").write_text(lockout.SSH.format(unit="ssh.service", port="from: [169.254.0.0/16]"))
         lab.on("web1", "useradd --system --create-home --home-dir /srv/forge forge")
         lab.run(f"""export IMAGEGEN={programs('1f426925', 'imagegen', 'imagegen-install')}/imagegen
             imagegen secrets shop; imagegen deploy shop --yes --pin web1={lab.fingerprint('web1')}""")
