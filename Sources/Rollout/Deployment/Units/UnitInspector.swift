@@ -37,7 +37,8 @@ struct UnitInspector: Sendable {
   private static func mayChangeUnits(_ step: DeploymentStep) -> Bool {
     guard step.answer != nil, step.action == .install || step.rollbackTarget != nil else { return false }
     guard !step.node.system.isWholeSystem else { return step.systemPreview != nil }
-    guard let effect = step.effect else { return true }
+    // A node does not tell which files a rollback changes.
+    guard step.rollbackTarget == nil, let effect = step.effect else { return true }
     let environmentFiles = step.node.profile.services.compactMap(\.environmentFile?.path.value.relative)
     return !effect.containerHosts.isEmpty
       || (effect.added + effect.changed + effect.removed).contains { path in
