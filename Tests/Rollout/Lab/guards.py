@@ -178,7 +178,7 @@ class Values(Shop):
         self.lab.follow(said)
         self.assertEqual(self.running("admin") | {self.stored("admin")}, {second})
         self.assertIn(third, self.kept())
-        self.other("imagegen secrets recover admin --yes", 0)
+        self.other("imagegen secrets recover shop/admin --yes", 0)
         self.assertIn("nothing to do", self.other("imagegen deploy shop --secrets-only", 0))
 
         self.assertEqual(self.lab.on("node01", f"find {HISTORY} -perm /077; grep -c {second} {HISTORY}/record || true"), "0")
@@ -212,7 +212,7 @@ class Values(Shop):
         self.assertIn("replaced on node01, node02, node03", self.lab.deploy(status=1))
         self.lab.run("rm secrets/shop/keys/data-key")
         self.assertIn("secrets recover shop/data-key", self.lab.deploy(status=1))
-        self.lab.run("imagegen secrets recover data-key --node node01 --yes")
+        self.lab.run("imagegen secrets recover shop/data-key --node node01 --yes")
         self.assertIn("adds data-key", self.lab.deploy())
         self.assertEqual(self.running("data-key"), {old})
 
@@ -245,7 +245,7 @@ class Values(Shop):
         self.lab.release("app")
         before = self.traces()
         self.assertIn("RO053]: node03", self.lab.deploy(status=1))
-        self.assertIn("did you mean admin?", self.lab.run("imagegen secrets restore admn --yes", 1))
+        self.assertIn("did you mean admin?", self.lab.run("imagegen secrets restore shop/admn --yes", 1))
         self.assertEqual(self.traces(), before)
 
 
@@ -286,7 +286,7 @@ class Sealed(Shop):
         said = self.other("echo p2 | imagegen secrets set pay; imagegen deploy shop --secrets-only --yes", 1)
         self.assertRegex(said, "RO051.* of mail ")
         self.assertEqual(self.variables(), ["APP_MAIL=m2", "APP_PAY=p1"])
-        self.lab.run("imagegen secrets restore mail --yes")
+        self.lab.run("imagegen secrets restore shop/mail --yes")
         self.assertEqual(self.variables(), ["APP_MAIL=m1", "APP_PAY=p1"])
         self.assertEqual(self.lab.run("test ! -e secrets/shop/keys/mail; imagegen secrets show mail").strip(), "m1")
 
@@ -333,7 +333,7 @@ class NixOS(Checkouts):
         self.assertEqual(self.host_keys(), before)
         self.assertIn("nothing to do", self.lab.deploy())
         self.assertIn("RO051", self.other(f"imagegen deploy etcd --secrets-only --yes {self.pins()}", 1))
-        self.lab.run("imagegen secrets restore token --yes")
+        self.lab.run("imagegen secrets restore etcd/token --yes")
         self.assertEqual(self.running("token") | {self.stored("token")}, {old})
 
     def test_3_nodes_with_keys_refuse_a_second_store(self):

@@ -111,6 +111,9 @@ class Album(OneHost):
 
     def check_state_follows_its_user(self):
         self.stack.release(("services/album.yaml", "state:", "user: album\nstate:"), ("services/album.yaml", "made-1", "made-2"))
+        # The new account has the working directory as its home.
+        self.assertSays(self.stack.deploy(status=1), "RO202", "`HOME: /var/lib/album`")
+        self.stack.release(("services/album.yaml", "environment: {DATA:", "environment: {HOME: /var/lib/album, DATA:"))
         self.stack.deploy()
         self.assertEqual(self.upload(), "200")
         self.stack.type("imagegen lab run web1 write -- static </dev/null")

@@ -47,6 +47,7 @@ class Debian(LabCase):
         self.assertIn('`access: {ssh: "10.21.0.1"}`', self.refused("network: mesh, from: [clients]"))
 
     def test_whatever_admits_the_operator_is_accepted(self):
+        self.deploy("from: [clients]")
         # The operator of a lab is in none of the fleet's networks, until this route gives it an address there.
         self.lab.run("ip route replace 10.77.0.11 dev br0 src 10.77.0.1")
         for port in "from: [peers]", "from: [10.77.0.0/16]", "network: lan, from: [clients]", "from: [clients]":
