@@ -107,7 +107,7 @@ class Trust(Shop):
 
     def test_a_store_without_the_private_key_changes_nothing(self):
         self.other("cp -a ../project/secrets .; rm secrets/shop/keys/release.key", 0)
-        self.assert_other_changes_nothing("no private release key", ["--reboot always"])
+        self.assert_other_changes_nothing("no private release key", ["deploy FLEET --reboot always"])
 
     def test_a_revoked_key_changes_nothing_and_a_second_signer_goes_on(self):
         self.other("cp -a ../project/secrets .", 0)

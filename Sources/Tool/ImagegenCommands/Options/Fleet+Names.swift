@@ -17,8 +17,9 @@ extension Fleet {
   /// Returns the secrets that the arguments name as `NAME` or `FLEET/NAME`, or throws if the fleet lacks one of them.
   func resolveSecrets(_ arguments: [String]) throws -> Set<Name> {
     let names = try arguments.map { argument in
-      if let secret = Name(unqualifiedName(argument)), secrets[secret] != nil { return secret }
-      let nearest = Suggestion.nearest(to: argument, in: secrets.keys.map(\.description).sorted())
+      let secretName = unqualifiedName(argument)
+      if let secret = Name(secretName), secrets[secret] != nil { return secret }
+      let nearest = Suggestion.nearest(to: secretName, in: secrets.keys.map(\.description).sorted())
       throw CommandFailure(
         status: .findings, message: "\(name.value) has no secret \(argument)",
         help: nearest.map { "did you mean \($0)?" } ?? "use a name that fleet.yaml has under `secrets`")
