@@ -1,5 +1,5 @@
-import Host
 import Encodings
+import Host
 import Requirements
 import SeededRandom
 import Testing
@@ -245,7 +245,8 @@ import Testing
       #expect(try place.text("pxe/current/manifest.json").contains("imagegen.wipe=srv"))
       // Only an option that was left out gets a note, and `--expires never` is a choice.
       #expect(try place.run(arm).errors.contains("was armed with --wipe srv"))
-      #expect(try !place.run(arm + ["--wipe", "srv", "--expires", "never"]).errors.contains("was armed with"))
+      #expect(
+        try !place.run(arm + ["--wipe", "srv", "--expires", "never"]).errors.contains("was armed with"))
       try place.edit("profiles/plasmacloud/nodes/node01.yaml", "{srv: rest}", "{srv: rest}, keep: true")
       #expect(try publish(place, "plasmacloud/node01").errors.contains("is no longer armed"))
       #expect(try !listed().contains("its pending installation"))
