@@ -38,7 +38,7 @@ struct DeploymentStep: PlannedChange, Sendable {
   /// The new data directories into which the operator has already copied the data of an old one.
   var copiedDataDirectories: [String] = []
   /// What a NixOS node lacks of its data. It is `nil` until the node has been asked.
-  var nixosData: NixOSData?
+  @Indirect var nixosData: NixOSData?
   /// How the node's units change. It is empty until the node has been asked.
   @Indirect var unitComparison: UnitComparison = .init()
   private let rebootPolicy: DeploymentOptions.RebootPolicy
