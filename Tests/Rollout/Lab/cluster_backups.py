@@ -221,7 +221,9 @@ class ReplacedMember(ClusterCase):
         self.on("test -e /var/lib/notes/newer", "node03")
         self.assertIn("saved snapshot", self.type("imagegen lab run node03 save"))
 
+        # A member's directory stays in the backup when the job no longer stops the member.
         self.configure('STOP: ""')
-        self.configure("SKIP: /var/lib/notes")
-        plan = self.type("imagegen lab deploy registry --dry-run")
-        self.assertEqual(re.findall(r"(\S+) leaves the backup", plan), ["/var/lib/kv", "/var/lib/notes"])
+        for skipped in ["/var/lib/notes"], ["/var/lib/kv", "/var/lib/notes"]:
+            self.configure(f"SKIP: {' '.join(skipped)}")
+            plan = self.type("imagegen lab deploy registry --dry-run")
+            self.assertEqual(re.findall(r"(\S+) leaves the backup", plan), skipped)
