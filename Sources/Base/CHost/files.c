@@ -256,6 +256,20 @@ int linux_spread_folders(int descriptor) {
 
 int linux_try_lock(int descriptor) { RETURN_CALL(int, flock(descriptor, LOCK_EX | LOCK_NB)); }
 
+int linux_lock_directory(const char *path, int seconds) {
+  int descriptor = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (descriptor < 0) return -errno;
+  for (int tries = seconds * 50; flock(descriptor, LOCK_EX | LOCK_NB) < 0; tries--) {
+    int error = errno;
+    if (tries == 0 || (error != EWOULDBLOCK && error != EINTR)) {
+      close(descriptor);
+      return -error;
+    }
+    linux_pause(20);
+  }
+  return descriptor;
+}
+
 void linux_unlock(int descriptor) {
   flock(descriptor, LOCK_UN);
   close(descriptor);

@@ -25,6 +25,15 @@ public struct HostError: Error, Hashable, Sendable {
     refusal = reason
   }
 
+  /// Makes the error for a file that another program has changed since it was read.
+  init(outdated path: String) {
+    self.init(operation: "change", path: path, errno: linux_EAGAIN)
+    refusal = "another program has changed it meanwhile"
+  }
+
+  /// Whether a file was left alone, because another program has changed it since it was read.
+  public var isOutdated: Bool { errno == linux_EAGAIN && refusal != nil }
+
   /// For example `cannot open a.yaml: No such file or directory`. Never translated.
   public var message: String {
     let text: String = unsafe refusal ?? String(cString: linux_error_text(errno))

@@ -81,49 +81,6 @@ public enum HostFile {
     try folder.replace(name, with: bytes, mode: mode)
   }
 
-  /// Replaces what is in regular files, each in one step; mode, owner and group stay, and so do links to them. EINVAL for
-  /// what is no regular file, or has other bytes than `former` by now.
-  ///
-  /// All new files are on the disk before the first takes its place: a full disk changes none.
-  ///
-  /// - Parameter created: Files that are made with them; EEXIST if one is there by now.
-  public static func rewrite(
-    _ changes: [(path: String, former: [UInt8], bytes: [UInt8])],
-    creating created: [(path: String, bytes: [UInt8])] = []
-  ) throws(HostError) {
-    var written: [(folder: String, temporary: String, name: String)] = []
-    // Syncing the file system also waits for the writes of other programs, which only pays for many files.
-    let isLarge: Bool = changes.count + created.count > 64
-    do throws(HostError) {
-      for change in changes {
-        let (parent, name) = try split(resolved(change.path))
-        let folder = try HostFolder(parent)
-        guard let status = try folder.status(name), status.kind == .file,
-          try folder.read(name, limit: max(change.former.count, 1)) == change.former
-        else { throw HostError(operation: "rewrite", path: change.path, errno: linux_EINVAL) }
-        let temporary = try folder.prepare(
-          name, with: change.bytes, mode: status.mode, keepsOwner: true, syncs: !isLarge)
-        written.append((parent, temporary, name))
-      }
-      for file in created {
-        let (parent, name) = try split(file.path)
-        let folder = try HostFolder(parent)
-        guard try folder.status(name) == nil else {
-          throw HostError(operation: "create", path: file.path, errno: linux_EEXIST)
-        }
-        let temporary: String = try folder.prepare(
-          name, with: file.bytes, mode: 0o644, keepsOwner: false, syncs: !isLarge)
-        written.append((parent, temporary, name))
-      }
-      for folder in Set(written.map(\.folder)) where isLarge { try HostFolder(folder).syncFileSystem() }
-    } catch {
-      for file in written { try? removeTree(file.folder + "/" + file.temporary) }
-      throw error
-    }
-    for file in written { try HostFolder(file.folder).rename(file.temporary, to: file.name) }
-    for folder in Set(written.map(\.folder)) { try HostFolder(folder).sync() }
-  }
-
   /// The path that a link leads to in the end; the path itself where it is no link, or leads nowhere.
   public static func resolved(_ path: String) throws(HostError) -> String {
     var path = path
@@ -251,7 +208,7 @@ public enum HostFile {
   }
 
   /// The folder and the last part of a path.
-  private static func split(_ path: String) throws(HostError) -> (folder: String, name: String) {
+  static func split(_ path: String) throws(HostError) -> (folder: String, name: String) {
     guard let slash = path.utf8.lastIndex(of: UInt8(ascii: "/")) else { return (".", path) }
     let name = String(path[path.utf8.index(after: slash)...])
     guard !name.isEmpty, name != ".", name != ".." else {

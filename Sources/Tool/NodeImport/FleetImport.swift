@@ -103,7 +103,7 @@ public struct FleetImport {
       try files.takeBack()
       throw error
     }
-    if findings.report.hasErrors { try files.takeBack() }
+    if findings.report.hasErrors { try files.takeBack() } else { files.keep() }
   }
 
   /// Runs `check` on the fleet with the new texts. A node that lacks hardware is checked as far as it is known.

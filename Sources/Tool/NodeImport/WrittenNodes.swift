@@ -4,26 +4,28 @@ internal import Profiles
 
 /// Node files that were written together, and can be taken back if the store then refuses their passwords.
 struct WrittenNodes {
-  private let edited: [(path: String, former: [UInt8], bytes: [UInt8])]
-  private let created: [(path: String, bytes: [UInt8])]
+  private let undo: HostFile.Undo
 
   init(_ texts: [NodeText]) throws(CommandFailure) {
-    edited = texts.compactMap { text in text.former.map { (text.path, $0, text.bytes) } }
-    created = texts.filter { $0.former == nil }.map { ($0.path, $0.bytes) }
+    let edited: [HostFile.Change] = texts.compactMap { text in text.former.map { (text.path, $0, text.bytes) }
+    }
+    let created = texts.filter { $0.former == nil }.map { (path: $0.path, bytes: $0.bytes) }
     do throws(HostError) {
       if let first = created.first {
         try HostFile.makeDirectories(WorkingFolder.parent(of: first.path), mode: 0o755)
       }
-      try HostFile.rewrite(edited, creating: created)
+      undo = try HostFile.rewriteReversibly(edited, creating: created)
     } catch {
       throw .environment(error)
     }
   }
 
+  /// Keeps the files as they are now.
+  func keep() { undo.discard() }
+
   func takeBack() throws(CommandFailure) {
     do throws(HostError) {
-      for file in created { try HostFile.removeTree(file.path) }
-      try HostFile.rewrite(edited.map { ($0.path, $0.bytes, $0.former) })
+      try undo.perform()
     } catch {
       throw CommandFailure(
         status: .environment,

@@ -103,6 +103,8 @@ int linux_sync_file_system(int descriptor);
 int linux_spread_folders(int descriptor);
 // Locks an open file for this process alone; EWOULDBLOCK when another holds it.
 int linux_try_lock(int descriptor);
+// Opens a directory and locks it for this process alone, waiting up to so many seconds. `linux_unlock` closes the result.
+int linux_lock_directory(const char *path, int seconds);
 // Frees the lock and closes the file. Closing alone frees nothing while a child between fork and exec has the file open.
 void linux_unlock(int descriptor);
 // Waits until the lock that a writer has taken on this file is gone with the last copy of its descriptor.

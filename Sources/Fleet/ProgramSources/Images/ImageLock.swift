@@ -10,6 +10,9 @@ public struct ImageLock: Sendable {
   /// By complete name.
   public var digests: [String: SHA256Digest] = [:]
 
+  /// What the file had when it was read, or `nil` if it was missing.
+  private var formerBytes: [UInt8]?
+
   /// An empty one if the file is missing.
   public init(inFleetDirectory directory: String) throws(CommandFailure) {
     path = directory + "/images.lock"
@@ -20,6 +23,7 @@ public struct ImageLock: Sendable {
     } catch {
       throw .environment(error)
     }
+    formerBytes = bytes
     let damaged: CommandFailure = CommandFailure(
       status: .findings, message: "\(path) is not a lock of images",
       help: "restore it from git; or remove it, and run `imagegen pin`")
@@ -39,7 +43,13 @@ public struct ImageLock: Sendable {
       JSONValue.Member($0.key, .string("sha256:\($0.value)"))
     }
     let document: JSONValue = .object(["version": .integer(1), "images": .object(images)])
-    do throws(HostError) { try HostFile.write(document.pretty, to: path, mode: 0o644) } catch {
+    do throws(HostError) {
+      if let formerBytes {
+        try HostFile.rewrite([(path, formerBytes, document.pretty)])
+      } else {
+        try HostFile.rewrite([], creating: [(path, document.pretty)])
+      }
+    } catch {
       throw .environment(error)
     }
   }

@@ -36,6 +36,8 @@ public struct InputPinning {
   /// Changes no file unless Nix has locked every input.
   public func run() throws(CommandFailure) -> Checked<Outcome> {
     let fleet = context.fleet
+    let unnamedNixpkgs = NixEmission.report(onNixpkgsOf: fleet)
+    guard !unnamedNixpkgs.hasErrors else { return Checked(nil, unnamedNixpkgs) }
     var stored: FlakeLock?
     do throws(Diagnostic) {
       if let file = fleet.lock { stored = try FlakeLock(file, of: fleet.name.value) }
@@ -82,17 +84,16 @@ public struct InputPinning {
     var changes = [try profile(withPinsOf: lock)].compactMap(\.self)
     let path = context.profiles.lockPath
     let written = changes.map(\.path) + (isNew ? [path] : [])
-    var isCreated = false
+    var created: [(path: String, bytes: [UInt8])] = []
     do throws(HostError) {
-      if isNew, try HostFile.status(path) == nil {
-        try HostFile.write(lock.bytes, to: path, mode: 0o644)
-        isCreated = true
-      } else if isNew {
-        changes.append((path, try HostFile.read(path, limit: LockFile.limit), lock.bytes))
+      switch context.fleet.lock?.content {
+      case _ where !isNew: break
+      case nil: created = [(path, lock.bytes)]
+      case .bytes(let former)?: changes.append((path, former, lock.bytes))
+      case .unreadable?: changes.append((path, try HostFile.read(path, limit: LockFile.limit), lock.bytes))
       }
-      try HostFile.rewrite(changes)
+      try HostFile.rewrite(changes, creating: created)
     } catch {
-      if isCreated { try? HostFile.removeTree(path) }
       throw .environment(error)
     }
     return written

@@ -85,14 +85,10 @@ struct LintRepair {
     let settled = settle(hosts)
     let changes = onlyOnce(self.changes(in: hosts, settled))
     do throws(HostError) {
-      for change in changes
-      where try HostFile.read(change.path, limit: max(change.old.count, 1)) != change.old {
-        throw HostError(operation: "fix", path: change.path, errno: 116)
-      }
       try HostFile.rewrite(changes.map { ($0.path, $0.old, $0.new) })
     } catch {
       let help =
-        error.errno == 116
+        error.isOutdated
         ? "the file changed while it was being linted: run the command again"
         : error.isLackOfSpace ? "free some space, then run the command again: no file was changed" : nil
       throw CommandFailure(status: .environment, message: error.message, help: help)

@@ -139,7 +139,7 @@ struct StoreSession {
   /// Prints what a change costs, and throws unless `--yes` or the person at the terminal accepts that.
   func confirm(_ costs: String, question: String, consent: ConsentOptions) throws(CommandFailure) {
     let confirmation = Confirmation(
-      question: question, consent: consent, declinedStatus: .findings)
+      question: question, consent: consent)
     let decision = confirmation.request { Console.say(costs + "\n") }
     guard case .stopped(let status) = decision else { return }
     throw CommandFailure(status: status, message: "nothing was changed", help: "add --yes if you accept this")

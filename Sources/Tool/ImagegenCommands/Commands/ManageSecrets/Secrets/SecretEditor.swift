@@ -62,7 +62,8 @@ struct SecretEditor {
     _ edits: [SecretMentions.Change], delivery: String,
     changingStore work: (StoreCompletion) throws(SecretError) -> StoreOutcome
   ) throws -> ExitStatus {
-    try HostFile.rewrite(edits)
+    let undo = try HostFile.rewriteReversibly(edits)
+    defer { undo.discard() }
     let status: Result<ExitStatus, CommandFailure> = Result { () throws(CommandFailure) in
       guard
         let edited = try StoreSession(
@@ -82,7 +83,7 @@ struct SecretEditor {
       }
     }
     if (try? status.get()) != .done, !edits.isEmpty {
-      try HostFile.rewrite(edits.map { ($0.path, $0.bytes, $0.former) })
+      try undo.perform()
       session.tell("the profiles stay as they were")
     }
     return try status.get()
