@@ -87,8 +87,9 @@ class DatabaseCase(BackupCase):
         self.write(FLEET | {"services/db.yaml": self.service})
         retarget(self.profiles)
         self.type(f"{COMMIT}; imagegen init --backup; sed -i 's/shop]/shop, backup]/' profiles/shop/nodes/web1.yaml")
-        state, stop = re.search("(?s)PR145.*?`(state: .*?)`.*?`(STOP: .*?)`", self.type("imagegen check")).groups()
-        self.write({"services/db.yaml": self.service + state.replace("NAME", self.directory) + "\n"})
+        state, stop = re.search("(?s)PR145.*?`(state: .*?)`.*?`(STOP: .*?)`", self.type("! imagegen check")).groups()
+        # The tests begin with a backup that does not stop the database.
+        self.write({"services/db.yaml": self.service + state.replace("NAME", self.directory) + "\nsafe-to-copy: true\n"})
         self.type(f"{COMMIT}; imagegen lab up; imagegen lab deploy shop --yes --start-empty; imagegen lab run web1 restic -- init")
         return stop
 
@@ -172,7 +173,8 @@ tasks:
         self.run_in_background("customer", CUSTOMER)
         last, complete = self.acknowledged(), self.save()
         self.configure('STOP: ""')
-        self.assertIn("PR151", self.type("imagegen lab deploy shop --yes"))
+        # The profile wrongly says `safe-to-copy`, so only the job can notice the writes.
+        self.type("imagegen lab deploy shop --yes")
         for _ in range(2):
             said = self.type("! imagegen lab run web1 save")
             self.assertRegex(said, "mariadb.service has written to /var/lib/mysql/.*add mariadb.service to STOP")
@@ -218,6 +220,24 @@ health: {ready: {command: [/usr/bin/redis-cli, ping]}, steady: 0s}
             self.on("systemctl daemon-reload; systemctl start --no-block redis-server; sleep 3; ! systemctl is-active redis-server")
             self.type(f"imagegen lab {cut}")
             self.wait_for("systemctl is-active redis-server && systemctl is-active shop")
+
+    def test_the_database_serves_while_the_repository_is_locked(self):
+        self.configure(self.start_shop())
+        self.type("imagegen lab deploy shop --yes")
+        started = "systemctl show --property=InvocationID redis-server"
+        for moment, stays_up in ("snapshots", True), ("backup", False):
+            # The first such command of the job finds the exclusive lock of a `restic check` that is suspended.
+            self.wrap_restic(f"""if [ "$2" = {moment} ] && mkdir /run/locked 2>/dev/null; then
+                /usr/bin/restic check >/dev/null & echo $! >/run/locker
+                until ls /var/backups/restic/locks | grep -qE '^[0-9a-f]{{64}}$'; do :; done; kill -STOP $!; fi
+                exec /usr/bin/restic "$@" """)
+            before = self.on(started)
+            self.on("rm -rf /run/locked; journalctl --rotate --vacuum-time=1us; systemctl start --no-block backup-save")
+            self.wait_for('journalctl -u backup-save | grep -q "already locked exclusively by PID"')
+            self.wait_for("redis-cli ping && systemctl is-active shop")
+            self.assertEqual(self.on(started) == before, stays_up)
+            self.on("[ $(systemctl is-active backup-save) = activating ]; kill -CONT $(cat /run/locker)")
+            self.wait_for('journalctl -u backup-save | grep -q "saved snapshot"')
 
     def test_ordinary_writers_leave_a_backup_complete(self):
         self.start_shop()

@@ -3,6 +3,7 @@
 # A snapshot has each directory under its usual name, /postgresql/CLUSTER.sql, and a list of both in /contents.
 # It has the tag `complete`, or `partial` if the files of a database in it may be inconsistent, or are missing.
 # A partial snapshot also has the tag `consistent` if everything that its /contents lists can be restored.
+# It has `outside-links` as well if it lacks only the data behind links, which /contents lists as `link PATH`.
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
 shopt -s inherit_errexit
@@ -31,15 +32,37 @@ unless_vanished() {
   LC_ALL=C "$@" 2>"$work/errors" || have_only_vanished || { cat "$work/errors" >&2 && return 1; }
 }
 
-# Runs restic once no other node has locked the repository.
+# Runs restic. Returns 2 if the repository is locked, and then logs who holds the lock.
+try_restic() {
+  local holder
+  restic --quiet "$@" 2>"$work/errors" && { cat "$work/errors" >&2; return 0; }
+  # With status 3, restic has made a snapshot without the files that it could not read.
+  if (($? == 3)) && have_only_vanished; then return 0; fi
+  holder=$(grep -om 1 'repository is already locked.*' "$work/errors") || { cat "$work/errors" >&2; return 1; }
+  [[ $holder == "${logged_holder-}" ]] || echo "waiting, because the $holder" >&2
+  logged_holder=$holder
+  return 2
+}
+
+# Runs restic once no other node has locked the repository. No unit of STOP may be stopped meanwhile.
 patiently() {
-  until restic --quiet "$@" 2>"$work/errors"; do
-    # With status 3, restic has made a snapshot without the files that it could not read.
-    if (($? == 3)) && have_only_vanished; then return 0; fi
-    grep -q 'already locked' "$work/errors" || { cat "$work/errors" >&2 && return 1; }
-    restic --quiet unlock && sleep $((RANDOM % 30 + 1)) || return
+  until try_restic "$@"; do
+    (($? == 2)) && restic --quiet unlock && sleep $((RANDOM % 30 + 1)) || return 1
   done
-  cat "$work/errors" >&2
+}
+
+# Waits until the units of STOP can stop: in this node's turn, and while nobody has locked the repository exclusively.
+wait_until_units_may_stop() {
+  local status
+  [[ -n $STOP ]] || { groups=() && return; }
+  while :; do
+    wait_for_turn
+    status=0
+    # This command takes the same kind of lock as a backup.
+    try_restic snapshots --latest 1 --host "$NODE" >/dev/null || status=$?
+    ((status == 2)) || return "$status"
+    patiently snapshots --latest 1 --host "$NODE" >/dev/null
+  done
 }
 
 # Mounts these directories in $view, for this process alone. restic would save a link in place of its directory.
@@ -85,6 +108,7 @@ note() {
 source backup-postgresql.sh
 source backup-files.sh
 source backup-uninspected.sh
+source backup-links.sh
 source backup-units.sh
 source backup-majority.sh
 
@@ -107,17 +131,26 @@ forget_old_snapshots() {
 }
 
 # Makes an unfinished snapshot, and notes its $problems. It leaves the units of STOP stopped.
+# If it has to be repeated, because of a lock or of a voter that has failed, it leaves the file `interrupted`.
 read_files() {
   local -A writers=() units=() checksums=() suspects=() earlier_checksums=()
+  local status=0
   problems=()
   rm -f $work/copies/interrupted
   # restic makes a snapshot even if it could not read all files, so only its success earns the tag that a restore asks for.
   forget_unfinished
-  wait_for_turn
+  wait_until_units_may_stop
   stop_units
   ((${#groups[@]} == 0)) || { watch_majority 9<&- & watcher=$!; }
   prepare_files
-  patiently backup --host "$NODE" --tag unfinished "${excluded[@]}" . || { forget_unfinished && exit 1; }
+  try_restic backup --host "$NODE" --tag unfinished "${excluded[@]}" . || status=$?
+  if ((status)); then
+    start_again || fail "a unit of STOP has not started again; see its logs"
+    ((status == 2)) || { forget_unfinished && exit 1; }
+    patiently snapshots --latest 1 --host "$NODE" >/dev/null
+    touch $work/copies/interrupted
+    return
+  fi
   find_overwritten_files
   for unit in "${held[@]}"; do
     is_stopped "$unit" || problems[$unit]="$unit was started by force during the backup; run the backup again"
@@ -129,8 +162,8 @@ save() {
   [[ $WAIT =~ ^(0|[1-9][0-9]{0,8})?$ ]] || fail "WAIT is $WAIT; set it to a number of seconds in the backup's environment"
   mapfile -t all < <(printf %s "$DIRECTORIES")
   begin "${all[@]}"
-  last=$(snapshots complete | tail -n 1) || fail "cannot read the repository; for a new one, run the task \`restic -- init\`"
-  before='' excluded=() held=() stopped=() watcher='' unaskable=() omitted=() omissions=()
+  last=$(snapshots complete outside-links | tail -n 1) || fail "cannot read the repository; for a new one, run the task \`restic -- init\`"
+  before='' excluded=() held=() stopped=() watcher='' unaskable=() omitted=() omissions=() unsaved_links=()
   deadline=$((SECONDS + ${WAIT:-$(cluster_fact '.wait // 0')}))
   local -A journals=() uninspected=() problems=()
   [[ -z $last || $* == --anew ]] || before=$(restic dump --no-lock "$last" /contents)
@@ -138,10 +171,12 @@ save() {
   rm -rf $work/copies && mkdir $work/copies
   for directory in "${directories[@]}"; do
     content=$(unless_vanished find "$directory/" -type f -print -quit)
+    [[ -n $content ]] || content=$(find_link_to_data "$directory")
     note "$directory" "$directory" "$content"
   done
   each_cluster save_cluster
   [[ -e contents ]] || fail "$NODE has nothing to save; give a service \`state\`, or take the backup off this node"
+  find_unsaved_links
   read_files
   while [[ -e $work/copies/interrupted ]]; do
     start_again || fail "a unit of STOP has not started again; see its logs"
@@ -155,6 +190,8 @@ save() {
     keep_inconsistent_snapshot
   elif ((${#omitted[@]})); then
     keep_incomplete_snapshot
+  elif ((${#unsaved_links[@]})); then
+    keep_snapshot_with_links
   else
     keep_complete_snapshot
   fi
@@ -166,7 +203,7 @@ keep_complete_snapshot() {
   sync $known
   patiently tag --host "$NODE" --tag unfinished --set complete
   new=$(snapshots complete | tail -n 1)
-  [[ $new != "$last" ]] || fail "the new snapshot is not the latest complete one; check the repository and this node's clock"
+  [[ $new == "$(snapshots complete outside-links | tail -n 1)" && $new != "$last" ]] || fail "the new snapshot is not the latest complete one; check the repository and this node's clock"
   forget_old_snapshots complete
   echo "saved snapshot ${new::8}"
 }
@@ -187,6 +224,14 @@ keep_inconsistent_snapshot() {
 keep_incomplete_snapshot() {
   keep_partial_snapshot partial,consistent
   fail "snapshot ${new::8} is only partial: it has the other data, but lacks ${omitted[*]}"
+}
+
+# The snapshot has every directory, so the next run compares its directories with this one.
+keep_snapshot_with_links() {
+  cat $work/copies/known >$known
+  sync $known
+  keep_partial_snapshot partial,consistent,outside-links
+  fail "snapshot ${new::8} is only partial: it can be restored, but lacks the data behind ${unsaved_links[*]}"
 }
 
 is_saved() { grep -qxF -e "full $1" -e "empty $1" <<<"$saved"; }
@@ -236,6 +281,7 @@ restore() {
     sync -f $known "$directory"
   done
   each_cluster restore_cluster
+  sed -n 's/^link /warning: the snapshot lacks the data behind the link /p' <<<"$saved"
   restic snapshots --no-lock --json "$SNAPSHOT" | jq -r '.[] | "restored snapshot \(.short_id) of \(.time) (\(.tags // [] | join(" ")))"'
 }
 

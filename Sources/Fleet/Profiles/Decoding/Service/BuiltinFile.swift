@@ -13,6 +13,7 @@ enum BuiltinFile: String, CaseIterable {
     ("backup-postgresql.sh", Resource.backupPostgresql),
     ("backup-files.sh", Resource.backupFiles),
     ("backup-uninspected.sh", Resource.backupUninspected),
+    ("backup-links.sh", Resource.backupLinks),
     ("backup-units.sh", Resource.backupUnits),
     ("backup-majority.sh", Resource.backupMajority),
   ].reduce(Resource.backup) { script, part in script.replacing("source \(part.0)\n", with: part.1) }
