@@ -33,15 +33,16 @@ class Starters(BackupCase):
 
 
 class Modules(BackupCase):
-    def test_check_warns_until_a_module_names_its_data(self):
+    def test_check_refuses_until_a_module_names_its_data(self):
         self.write_shop(services=["cache", "mysql", "nginx"])
         self.write_service("cache", **{"existing-unit": "memcached.service", "has-data": False})
         self.write_service("mysql", **{"existing-unit": "mysql.service"})
         self.write_service("nginx", **{"existing-unit": "nginx.service"})
-        (finding,) = self.findings()
+        (finding,) = self.findings(status=1)
         self.assertEqual(finding["code"], "PR145")
         self.assertIn("`state: {data: {path: NAME}}`", finding["help"])
-        self.write_service("mysql", state={"data": {"path": "mysql"}}, writes=["/srv/dumps"], user="mysql", **{"existing-unit": "mysql.service"})
+        self.write_service("mysql", state={"data": {"path": "mysql"}}, writes=["/srv/dumps"], user="mysql",
+                           **{"existing-unit": "mysql.service", "safe-to-copy": True})
         self.assertEqual(self.findings(), [])
         self.build()
         self.assertRegex((self.path / "out/site/web/units/backup-save.service").read_text(), "DIRECTORIES=/srv/dumps.*/var/lib/mysql")

@@ -32,7 +32,7 @@ class Backups(ShopCase):
         self.add("services/db.yaml", DATABASE)
         self.user.run(r"sed -i 's/\[shop\]/[backup, shop, db]/' profiles/shop/nodes/web1.yaml")
         self.add("nodes/web1.yaml", "override: {shop: {user: shop, instances: [a, b], writes: [/srv/uploads]}}")
-        self.add("services/backup.yaml", re.search("(?s)PR145.*?add `(.*?)`", self.user.run("imagegen check 2>&1"))[1])
+        self.add("services/backup.yaml", re.search("(?s)PR145.*?add `(.*?)`", self.user.run("imagegen check 2>&1", 1))[1])
         self.user.commit()
         self.assertIn(r'"DIRECTORIES=/srv/uploads\n/var/lib/shop/a\n/var/lib/shop/b"', self.content("etc/systemd/system/backup-save.service"))
         self.assertNotIn("PR145", self.said)
@@ -51,21 +51,21 @@ class Backups(ShopCase):
         self.add("services/shop.yaml", "requires: [db]")
         self.assertRegex(self.user.run("imagegen check"), "(?s)PR145.*db on db1 is in no backup.*add backup to the `services` of db1")
         self.user.edit("[db]", "[backup, db]", "nodes/db1.yaml")
-        self.assertIn("db names no directory", self.user.run("imagegen check"))
+        self.assertIn("db names no directory", self.user.run("imagegen check", 1))
         self.add("services/db.yaml", "has-data: false")
         self.assertNotIn("PR145", self.user.run("imagegen check"))
         self.user.edit("has-data: false", "state: {data: {path: mysql}}", "services/db.yaml")
-        self.user.edit("# STOP: db.service", re.search("(?s)PR151.*?`(STOP: .*?)`", self.user.run("imagegen check"))[1], "services/backup.yaml")
+        self.user.edit("# STOP: db.service", re.search("(?s)PR151.*?`(STOP: .*?)`", self.user.run("imagegen check", 1))[1], "services/backup.yaml")
         self.assertNotRegex(self.user.run("imagegen check"), "PR145|PR151")
         self.user.edit("STOP: mariadb.service", "STOP: mariadb.service renamed", "services/backup.yaml")
-        self.assertIn("STOP names renamed", self.user.run("imagegen check"))
+        self.assertIn("STOP names renamed", self.user.run("imagegen check", 1))
 
     def test_a_custom_backup_is_told_of_a_postgresql_that_it_cannot_restore(self):
         self.add("services/shop.yaml", "state: {data: 1GiB}")
         self.add("services/db.yaml", DATABASE)
         self.add("services/archive.yaml", "service: archive\ntasks: {restore: {when: restore, script: 'true'}}")
         self.user.edit("[shop]", "[archive, db, shop]", "nodes/web1.yaml")
-        self.add("services/archive.yaml", re.search("(?s)PR145.*?add `(.*?)`", self.user.run("imagegen check"))[1])
+        self.add("services/archive.yaml", re.search("(?s)PR145.*?add `(.*?)`", self.user.run("imagegen check", 1))[1])
         self.assertNotIn("PR145", self.user.run("imagegen check"))
 
     def test_a_backup_of_directories_is_told_of_a_postgresql_that_is_the_only_data(self):
@@ -73,7 +73,7 @@ class Backups(ShopCase):
         self.add("services/archive.yaml", "service: archive\nenvironment: {DIRECTORIES: {node: data-directories}}\n"
                  "tasks: {restore: {when: restore, script: 'true'}}")
         self.user.edit("[shop]", "[archive, db, shop]", "nodes/web1.yaml")
-        self.add("services/archive.yaml", re.search("(?s)PR145.*?add `(.*?)`", self.user.run("imagegen check"))[1])
+        self.add("services/archive.yaml", re.search("(?s)PR145.*?add `(.*?)`", self.user.run("imagegen check", 1))[1])
         self.assertNotIn("PR145", self.user.run("imagegen check"))
 
     def test_the_job_waits_for_what_the_backup_requires(self):

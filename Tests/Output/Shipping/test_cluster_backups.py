@@ -40,8 +40,9 @@ class ClusterBackups(ShopCase):
         self.user.edit("environment:\n", f"environment:\n  {line}\n", "services/backup.yaml")
 
     def warnings(self):
-        """The code and the text of each warning about backups."""
-        return re.findall(r"(?s)warning\[(PR1(?:45|51|52))\](.*?)(?=\n\n|\Z)", self.user.run("imagegen check"))
+        """The code and the text of each finding about backups."""
+        said = self.user.run("imagegen check || [ $? = 1 ]")
+        return re.findall(r"(?s)(?:warning|error)\[(PR1(?:45|51|52))\](.*?)(?=\n\n|\Z)", said)
 
     def follow(self, code, words, variable):
         """Sets the variable as the only warning says, and expects no more."""
@@ -59,9 +60,8 @@ class ClusterBackups(ShopCase):
         return self.setting("db1", "backup-save.service", "DIRECTORIES").split("\\n")
 
     def test_a_formed_cluster_is_saved_and_has_to_stop(self):
-        self.assertEqual(self.saved(), ["/var/lib/app", "/var/lib/db"])
         self.follow("PR151", "reads the files of db", "STOP")
-        self.assertEqual(self.warnings(), [])
+        self.assertEqual((self.saved(), self.warnings()), (["/var/lib/app", "/var/lib/db"], []))
 
     def test_a_member_without_data_needs_no_backup(self):
         self.add("services/db.yaml", "has-data: false")

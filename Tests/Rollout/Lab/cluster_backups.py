@@ -46,7 +46,7 @@ class ClusterCase(BackupCase):
     def form(self):
         """Deploys the cluster with a backup as the messages say, and declares it formed."""
         self.write_cluster()
-        self.configure(re.search("(?s)PR151.*?`(STOP: .*?)`", self.type("imagegen check"))[1])
+        self.configure(re.search("(?s)PR151.*?`(STOP: .*?)`", self.type("! imagegen check"))[1])
         self.start_cluster()
         self.declare_formed()
         self.assertNotRegex(self.type("imagegen lab deploy registry --yes"), "PR145|PR15|leaves the backup")
@@ -148,7 +148,7 @@ class LostCluster(ClusterCase):
         self.replace("fleet.yaml", "formed: true", re.search("without the data, set `(.*?)`", refusal)[1])
         self.type(offered_command(refusal, "--start-empty").replace("--yes", "--dry-run"))
         self.replace("fleet.yaml", " formed: false,", "")
-        self.assertRegex(self.type("imagegen lab deploy registry --restore --dry-run"), "(?s)RO201.*restore only 2 voters")
+        self.assertRegex(self.type("! imagegen lab deploy registry --restore --dry-run"), "(?s)RO201.*restore only 2 voters")
         self.assertNotIn("RO201", self.type(RESTORE_MAJORITY.replace("imagegen", "imagegen lab").strip() + " --dry-run"))
         self.follow(RESTORE_MAJORITY)
         self.assertRegex(self.type("! imagegen lab deploy node01 --restore --dry-run"), "(?s)RO201.*set `formed: true`")

@@ -70,16 +70,15 @@ enum IntentRules {
     example: "files: {pool: {text: {each: db, port: sql, as: \"server {address}:{port}\"}}}",
     instead: "files: {pool: {text: {each: db, port: sql, as: \"server {address}:{port}\", join: \"\\n\"}}}")
   static let taskAsRoot = Rule(
-    "PR143", "task-runs-as-root", .warning,
+    "PR143", "task-runs-as-root", stopsOnlyReleases: true,
     finds: "A task without `run-as` in a service that has `state` and no `user`.",
     why: """
       The task runs as root and the service does not. A directory or a database that the task creates belongs to root, \
-      so the service cannot write to it, although the rollout succeeds.
+      so the service cannot write to it, although the rollout succeeds. If the task needs root, write `run-as: root`.
       """,
     example: "state: {data: 1GiB}\ntasks: {migrate: {when: before-rollout, script: ./migrate}}",
     instead:
-      "state: {data: 1GiB}\ntasks: {migrate: {when: before-rollout, run-as: service, script: ./migrate}}",
-    ignoreWhen: "The task needs root. Say so with `run-as: root`.")
+      "state: {data: 1GiB}\ntasks: {migrate: {when: before-rollout, run-as: service, script: ./migrate}}")
   static let stateOfInstances: Rule = Rule(
     "PR144", "state-of-instances", stopsOnlyReleases: true,
     finds: "A `state` reference in the command, a variable or a file of a service with `instances`.",
@@ -90,16 +89,17 @@ enum IntentRules {
     example: "instances: [a, b]\ncommand: [{program: worker}, {state: data}]",
     instead: "instances: [a, b]\ncommand: [{program: worker}, {env: STATE_DIRECTORY}]")
   static let unkeptDatabase: Rule = Rule(
-    "PR145", "database-without-restore", .warning,
-    finds: "A service with data that the fleet's backup does not save, or cannot restore.",
+    "PR145", "database-without-restore", stopsOnlyReleases: true,
+    finds: """
+      A service with data that its node's backup does not save, or cannot restore. On a node that the fleet's backup \
+      leaves out, this is a warning.
+      """,
     why: """
-      A new server would go live without that data. A service has data if it has `state` or `writes`, or is an \
-      existing unit that another service depends on. `has-data` overrides this.
+      A new server would go live without that data. Every existing unit may have data, unless it is known to be \
+      stateless, as nginx is. If the data can be made again, as that of a cache can, write `has-data: false`.
       """,
     example: "existing-unit: mariadb",
-    instead: "existing-unit: mariadb\nstate: {data: {path: mysql}}",
-    ignoreWhen:
-      "The data can be made again, as that of a cache or a replica can. Write `has-data: false` to say so.")
+    instead: "existing-unit: mariadb\nstate: {data: {path: mysql}}")
   static let copiedBackupScript: Rule = .init(
     "PR150", "copied-backup-script", stopsOnlyReleases: true,
     finds: "A copy of imagegen's backup script in a profile, as `init --backup` of 0.4.0 wrote it.",
@@ -111,17 +111,17 @@ enum IntentRules {
     example: "files: {script: {path: /etc/restic-backup/backup.sh, text: \"#!/bin/bash …\"}}",
     instead: "files: {script: {path: /etc/restic-backup/backup.sh, builtin: backup}}")
   static let runningDatabase: Rule = .init(
-    "PR151", "backup-of-running-database", .warning,
+    "PR151", "backup-of-running-database", stopsOnlyReleases: true,
     finds:
       "A database or a cluster's member that keeps running during the backup, or an unknown unit in the backup's `STOP`.",
     why: """
       If it writes to its files in place, the backup fails. If it holds its latest data in memory, the snapshot \
-      lacks that data. A service counts as a database if another one depends on it, except for a program or \
-      container with an HTTP probe.
+      lacks that data. Every existing unit with data counts as a database. So does a program or container that is a \
+      well-known database, or that another service depends on and that has no HTTP probe. If its data is in SQLite, or \
+      in files that it writes once, write `safe-to-copy: true`.
       """,
     example: "environment: {DIRECTORIES: {node: data-directories}}",
-    instead: "environment: {DIRECTORIES: {node: data-directories}, STOP: mariadb.service}",
-    ignoreWhen: "Its data is in SQLite, or in files that it writes once, such as uploads.")
+    instead: "environment: {DIRECTORIES: {node: data-directories}, STOP: mariadb.service}")
   static let backupAgainstMajority: Rule = .init(
     "PR152", "backup-against-majority", .warning,
     finds: "A backup that stops a voter, and may cost the group its majority or the snapshot its data.",

@@ -51,8 +51,13 @@ extension ServiceCheck {
     }
   }
 
-  /// Reports `exclude` in a program or a file that has no `source`.
+  /// Reports `exclude` and `public` in a program or a file that has no `source`.
   private mutating func checkExcludeIsUnset(in node: YAMLNode) {
+    if let names = node[written: ProgramKeys.publicFiles], !node.contains(ProgramKeys.payload) {
+      add(
+        ProfileRules.contradiction, "public only works with source or payload", at: names.span,
+        help: "set `source`, or remove public")
+    }
     guard let excluded = node[written: ProgramKeys.exclude] else { return }
     add(
       ProfileRules.contradiction, "exclude only works with source", at: excluded.span,

@@ -7,10 +7,6 @@ struct BackupCheck {
   private let node: Node
   private let job: BackupJob?
 
-  private static let statelessModuleUnits: Set<String> = [
-    "haproxy.service", "httpd.service", "nginx.service", "sshd.service",
-  ]
-
   init(_ node: Node, in context: FleetContext) {
     self.node = node
     job = BackupJob(node)
@@ -20,34 +16,30 @@ struct BackupCheck {
     checkNamedUnitsExist(among: Array(context.unitNames.values) + node.services.map(\.unit))
     checkStoppedContainerHosts()
     // A service with a restore task looks after its own data.
-    for service in node.services where service.hasData && service.restoreTask == nil {
-      if scopes.isEmpty, let fleetBackup {
-        guard !isSavedByVoter(service, with: fleetBackup, in: context) else { continue }
+    for service in node.services where service.restoreTask == nil {
+      if !scopes.isEmpty {
+        checkIsSaved(service, by: scopes)
+      } else if let fleetBackup, service.hasData,
+        !service.isKnownToBeStateless || !service.dataDirectories.isEmpty,
+        !isSavedByVoter(service, with: fleetBackup, in: context)
+      {
         reportMissing(fleetBackup, for: service)
-      } else if service.isPostgreSQL {
-        checkIsRequired(service, by: scopes)
-      } else if service.dataDirectories.isEmpty {
-        checkUnnamedData(of: service, scopes: scopes)
-      } else {
-        checkIsStopped(service)
       }
-    }
-    for service in node.services where !scopes.isEmpty && mayHaveUnnamedData(service) {
-      checkUnnamedData(of: service, scopes: scopes)
     }
   }
 
   private var standardBackup: Service? { job?.service }
 
-  /// Returns whether the profile says nothing about the data of a NixOS module, or of a package's cluster member.
-  ///
-  /// Modules depend on each other outside the profiles, so even a database may have no dependants there.
-  private func mayHaveUnnamedData(_ service: Service) -> Bool {
-    guard node.target.isNixOS || node.replicates(service), let unit = service.existingUnit?.value else {
-      return false
+  /// Reports a service whose data the node's backup would miss or damage. Any package or module may have data.
+  private mutating func checkIsSaved(_ service: Service, by scopes: [RestoreScope]) {
+    guard service.declaresData != false, !service.isKnownToBeStateless else { return }
+    if service.isPostgreSQL {
+      checkIsRequired(service, by: scopes)
+    } else if !service.dataDirectories.isEmpty {
+      checkIsStopped(service)
+    } else if service.hasData || service.existingUnit != nil {
+      checkUnnamedData(of: service, scopes: scopes)
     }
-    let isStateless = Self.statelessModuleUnits.contains(unit) || unit.hasSuffix("-exporter.service")
-    return !isStateless && service.declaresData == nil && !service.hasData && service.restoreTask == nil
   }
 
   /// Returns whether the service is a member without a vote, in a group whose data a voter saves.
@@ -58,13 +50,14 @@ struct BackupCheck {
     }
   }
 
+  /// Warns about a node that the fleet's backup leaves out. It may be one that nobody would restore, as for tests.
   private mutating func reportMissing(_ backup: Name, for service: Service) {
     report.add(
       Diagnostic(
         IntentRules.unkeptDatabase, "the data of \(service.name.value) on \(node.name.value) is in no backup",
         at: service.name.span,
         help: "add \(backup) to the `services` of \(node.name.value); \(service.noDataAdvice)",
-        node: node.name.value.description))
+        severity: .warning, node: node.name.value.description))
   }
 
   /// Returns whether a script of the fleet's own has taken on the data of this service.
@@ -84,14 +77,16 @@ struct BackupCheck {
       Diagnostic(
         IntentRules.unkeptDatabase,
         "\(backup.value) does not require \(name), so it cannot restore that database",
-        at: backup.span, help: "add `requires: [\(name).ready]` to \(backup.value)"))
+        at: backup.span, help: "add `requires: [\(name).ready]` to \(backup.value); \(database.noDataAdvice)")
+    )
   }
 
   private mutating func checkUnnamedData(of service: Service, scopes: [RestoreScope]) {
     let name = service.name.value
     guard !hasCustomDump(name, in: scopes) else { return }
-    let backup = standardBackup?.name.value
-    let stop = backup.map { ", and add `STOP: \(service.unit)` to the `environment` of \($0)" } ?? ""
+    let stop =
+      job.flatMap { $0.runningUnits(of: service).isEmpty ? nil : ", and " + $0.stopAdvice(for: service) }
+      ?? ""
     report.add(
       Diagnostic(
         IntentRules.unkeptDatabase, "\(name) names no directory, so the backup has none of its data",
@@ -101,13 +96,19 @@ struct BackupCheck {
   }
 
   private mutating func checkIsStopped(_ service: Service) {
-    guard service.mayBeDatabase || node.replicates(service), let job,
-      !job.stops(service), !job.savedDirectories.isDisjoint(with: service.dataDirectories)
+    guard service.mayBeDatabase || node.replicates(service), !service.isSafeToCopy, let job,
+      !job.savedDirectories.isDisjoint(with: service.dataDirectories)
     else { return }
+    let units = job.runningUnits(of: service)
+    guard !units.isEmpty else { return }
+    let subject = service.instances.isEmpty ? service.name.value.description : units.joined(separator: ", ")
     report.add(
       Diagnostic(
-        IntentRules.runningDatabase, "the backup reads the files of \(service.name.value) while it runs",
-        at: service.existingUnit?.span ?? service.name.span, help: job.stopAdvice(for: service)))
+        IntentRules.runningDatabase, "the backup reads the files of \(subject) while it runs",
+        at: service.existingUnit?.span ?? service.name.span,
+        help: job.stopAdvice(for: service)
+          + "; or, if it uses SQLite or writes each file once, add `safe-to-copy: true` to \(service.name.value)"
+      ))
   }
 
   /// Reports each stopped service whose containers keep running, and so may write while the backup reads.
@@ -142,19 +143,23 @@ struct BackupCheck {
           Diagnostic(
             IntentRules.runningDatabase, "\(variable) names \(word), which is not the unit of any service",
             at: job.span(ofVariable: variable),
-            help: "correct or remove it; units are separated by spaces"))
+            help:
+              "correct or remove it, or add a service with `existing-unit: \(word)`; units are separated by spaces"
+          ))
       }
     }
   }
 }
 
 extension Service {
-  /// Whether another service depends on this one. A program or container with an HTTP probe is taken for an app instead.
+  /// Whether it is an existing unit, a well-known database, or a program that another service depends on.
+  ///
+  /// Such a program is taken for an app if it has an HTTP probe.
   fileprivate var mayBeDatabase: Bool {
-    guard isDependency, !isFilesOnly else { return false }
     let hasHTTPProbe = [health.live, health.ready].contains {
       if case .http = $0?.kind { true } else { false }
     }
-    return existingUnit != nil || !hasHTTPProbe
+    let hasWriter = existingUnit.map { !$0.value.hasSuffix(".mount") && !$0.value.hasSuffix(".automount") }
+    return hasWriter ?? (runsKnownDatabase || isDependency && !isFilesOnly && !hasHTTPProbe)
   }
 }

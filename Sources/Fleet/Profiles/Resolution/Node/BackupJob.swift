@@ -34,17 +34,25 @@ struct BackupJob {
     return Set(scope?.directories ?? node.services.flatMap(\.dataDirectories)).subtracting(skipped)
   }
 
-  /// Returns whether `STOP` names a service, or one that it requires.
-  func stops(_ other: Service) -> Bool {
+  /// Returns whether `STOP` stops any unit of a service.
+  func stops(_ other: Service) -> Bool { runningUnits(of: other).count < other.startedUnits.count }
+
+  /// Returns the units of a service that keep running, because `STOP` names neither them nor a unit that they require.
+  func runningUnits(of other: Service) -> [String] {
+    let stopped = stoppedUnits.compactMap(ExistingUnit.name)
     let required = node.requirements(of: other.name.value)
-    let services = [other] + node.services.filter { required.contains($0.name.value) }
-    let units = services.flatMap { $0.startedUnits + $0.rawRequirements }
-    return stoppedUnits.compactMap(ExistingUnit.name).contains(where: units.contains)
+    let requiredUnits =
+      other.rawRequirements
+      + node.services.filter { required.contains($0.name.value) }.flatMap {
+        $0.startedUnits + $0.rawRequirements
+      }
+    return stopped.contains(where: requiredUnits.contains)
+      ? [] : other.startedUnits.filter { !stopped.contains($0) }
   }
 
   /// Returns the help that tells an operator how to stop a service during the backup.
   func stopAdvice(for other: Service) -> String {
-    let units = (stoppedUnits + other.startedUnits).joined(separator: " ")
+    let units = (stoppedUnits + runningUnits(of: other)).joined(separator: " ")
     return "set `STOP: \(units)` in the `environment` of \(service.name.value)"
   }
 
@@ -65,7 +73,7 @@ extension Node {
 }
 
 extension Service {
-  /// The end of each help about data that is not saved.
+  /// The end of each help about a service none of whose data is saved.
   var noDataAdvice: String { "or, if it has no data to keep, add `has-data: false` to \(name.value)" }
 
   /// The units with which the directives under `unit` make the service stop.
