@@ -45,7 +45,7 @@ public struct ReleasePlan: Hashable, Sendable {
   public var heldLines: [KeptLines.Held] = []
   /// Names of the `RestorableData` that the node does not have.
   public var lackingData: [String] = []
-  /// The one-way tasks that have run on the node, and that the release drops or predates.
+  /// The one-way tasks that have run on the node since the release's programs were last in use.
   public var bypassedTasks: [String] = []
 
   public init() {}

@@ -1,6 +1,7 @@
 public import Bundles
 public import Diagnostics
 internal import Encodings
+internal import FleetModel
 
 /// Builds the command lines that help texts suggest. They keep the operator's options, so they work when
 /// pasted.
@@ -84,6 +85,18 @@ public struct CommandSuggestions: Sendable {
     commandLine(
       verb, arguments: [fleet] + options,
       options: [.deploy, .rollback].contains(verb) ? persistentOptions : [])
+  }
+
+  /// Returns the advice on how to start the old programs that these holds keep stopped.
+  public func advice(forLifting holds: [OneWayHold], on node: FleetNode) -> String {
+    let services = Set(holds.map { $0.task.prefix { $0 != "." } }).sorted().joined(separator: ",")
+    let command = restartCommand(for: services, on: node.name.description)
+    return "if the old program works with today's data, run `\(command) --skip \(NodeRule.oneWay.rawValue)`"
+  }
+
+  /// Returns the command line that deploys to one node, and lets its services start without data.
+  public func startEmptyCommand(for node: String) -> String {
+    commandLine(.deploy, arguments: ["\(fleet)/\(node)", "--start-empty"], options: persistentOptions)
   }
 
   /// Returns the command line that removes a node from the fleet.

@@ -13,6 +13,7 @@ struct NodeOverview {
 
   private let node: FleetNode
   private let suggestions: CommandSuggestions
+  private var oneWayHolds: [OneWayHold] = []
   private var releaseCell: String = "no release"
   private var healthCell: String = ""
 
@@ -44,6 +45,7 @@ struct NodeOverview {
         section.addField("removed", value: .bool(true), note: "removed from its clusters")
         return
       }
+      oneWayHolds = answer.activeOneWayHolds
       addHealth(from: status)
       addLostKernelSettings(status.lostSettings)
       addUpkeep(upkeep, failingUnits: answer.failingUnits, status: status)
@@ -264,6 +266,12 @@ struct NodeOverview {
         help:
           "if you are moving that service, do not start it here; run `\(suggestions.command(.deploy))` to finish the move"
       )
+    }
+    if let hold = oneWayHolds.first(where: { $0.unit == unit }) {
+      return node.finding(
+        RolloutRules.unhealthy, message: "is not ready: " + terminalSafe(hold.explanation),
+        help: "fix the new release, and run `\(suggestions.command(.deploy))`; or, "
+          + suggestions.advice(forLifting: [hold], on: node))
     }
     if status.heldUnits.contains(unit) {
       return node.finding(

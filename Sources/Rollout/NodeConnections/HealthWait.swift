@@ -36,11 +36,14 @@ extension NodeShell {
   /// Waits for the services of the active bundle.
   ///
   /// - Parameter isNew: Whether this rollout has installed it.
-  public func health(_ wait: HealthWait, isNew: Bool = false, on host: RemoteHost)
+  public func health(
+    _ wait: HealthWait, isNew: Bool = false, exceptsHeldUnits: Bool = false, on host: RemoteHost
+  )
     async throws(ConnectionFailure) -> Outcome
   {
     let words = ["health", "--steady", "\(wait.steady)", "--timeout", "\(wait.seconds)"]
-    return try await health(wait, Self.installerScript, words + (isNew ? ["--new"] : []), on: host)
+    let flags = (isNew ? ["--new"] : []) + (exceptsHeldUnits ? ["--except-held"] : [])
+    return try await health(wait, Self.installerScript, words + flags, on: host)
   }
 
   /// Waits for the services of a NixOS system.

@@ -54,6 +54,8 @@ public struct NodeAnswer: Hashable, Sendable {
   public let networkFiles: [String]
   /// The lines of its units that set `DIRECTORIES` or `SKIP`, each after its file's name and a colon.
   public let backupSettings: [String]
+  /// The holds that rollouts have placed for one-way tasks, whichever release they are for.
+  public let oneWayHolds: [OneWayHold]
   /// The addresses of its interfaces.
   public let addresses: [String]
   /// Its mdraid arrays, in order of name.
@@ -121,6 +123,7 @@ public struct NodeAnswer: Hashable, Sendable {
     failingUnits = units.failing
     networkFiles = lists["network"] ?? []
     backupSettings = lists["backup"] ?? []
+    oneWayHolds = (lists["hold"] ?? []).compactMap(OneWayHold.init(line:))
     addresses = lists["address"] ?? []
     arrays = RunningArray.all(in: lines)
     (ufw, ufw6) = (lists["iptables"] ?? [], lists["ip6tables"] ?? [])

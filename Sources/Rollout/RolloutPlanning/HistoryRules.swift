@@ -58,11 +58,17 @@ public enum HistoryRules {
 
   /// Old code that may return past a migration.
   public static let bypassedTask: Rule = .init(
-    "RO189", "release-bypasses-one-way-task", .warning,
-    finds: "A release that drops a task with `one-way: true`, or that is from before such a task last ran.",
-    why: "Data is not rolled back, and an earlier program may not understand what the task has made of it.",
+    "RO189", "release-bypasses-one-way-task",
+    finds: """
+      A release or a restart that would start a program from before a task with `one-way: true` that has run. A failed \
+      rollout also warns about the nodes that still run such a program.
+      """,
+    why: """
+      Data is not rolled back, and an earlier program may not understand what the task has made of it. If it does, add \
+      `--skip ND049`.
+      """,
     example: "git restore --source v1.3.0 app profiles/shop/services; imagegen deploy shop",
-    instead: "fix the program and deploy that, or make sure that the earlier one works with today's data")
+    instead: "fix the program, and deploy that")
 
   /// All of them, in order of code.
   public static let all = [notKept, takenBack, sameSequence, unmanaged, revival, damagedRecord, bypassedTask]

@@ -438,8 +438,8 @@ extension NodeRule {
       NodeManual(
         "ND049", "rollback-past-one-way-task",
         finds: """
-          A rollback to a release from before a task with `one-way: true` has run. Installing such a release, or one \
-          that drops the task, is a warning.
+          A rollback to a release from before a task with `one-way: true` has run, a release that brings the program \
+          from before it back, or a restart of a unit that is held for that reason.
           """,
         why:
           "Data is not rolled back, and the earlier program may not understand what the task has made of it.",

@@ -145,9 +145,12 @@ final class UnitTransition {
 
   /// Returns a watch that can wait for the starting and reloading units. It has to be made before they start.
   private func makeWatch() -> UnitWatch {
-    UnitWatch(
+    let blockedUnits = OneWayHolds(tree: context.tree).findBlockedUnits(of: new)
+    return UnitWatch(
       activation: activation, release: new,
-      starting: plan.starting.filter { !plan.isRollback || $0.role != .step },
+      starting: plan.starting.filter {
+        (!plan.isRollback || $0.role != .step) && !blockedUnits.contains($0.name)
+      },
       reloading: plan.reloading, previousUnits: plan.isRollback ? [] : plan.old?.managedUnits ?? [],
       isRollback: plan.isRollback)
   }

@@ -23,9 +23,10 @@ struct BundleChecks {
       context.console.log(.info, "what \(packages) may bring is checked once it is installed")
     }
     if let active { warnIfSequenceIsReused(from: active) }
-    try OneWayTaskCheck(incoming: incoming, active: active).warn()
     if warnsOfAbandonedData { try AbandonedData(context: context, old: active).warn(ifAbandonedBy: incoming) }
-    let findings = try inspection.findings + DataRequirements(incoming: incoming).check()
+    let findings =
+      try inspection.findings + OneWayTaskCheck(incoming: incoming, active: active).check()
+      + DataRequirements(incoming: incoming).check()
     return CheckVerdict.report(findings, in: context)
   }
 

@@ -56,6 +56,7 @@ enum HelpText {
       "  --steady TIME          health, install, secrets, rollback --to: how long services have to stay ready",
       "  --live                 health: wait until the service is live instead of ready",
       "  --new                  health: also fail if the unconfirmed release listens on a private port that it drops",
+      "  --except-held          health: do not wait for the units that a one-way task keeps stopped",
       "  --leader-srv NAME      join: ask the leaders in these DNS SRV records",
       "  --json                 print JSON lines; blank: read those of journalctl",
       "  --help, --version",

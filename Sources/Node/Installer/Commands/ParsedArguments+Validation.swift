@@ -70,6 +70,8 @@ extension ParsedArguments {
     try reject(
       "--fail-fast is an option of install", if: !activation.failFastUnits.isEmpty && command != .install)
     try reject("--new is an option of health without STEP", if: health.isNewRelease && !isReleaseHealth)
+    try reject(
+      "--except-held is an option of health without STEP", if: health.exceptsHeldUnits && !isReleaseHealth)
     let canDeferUnits = (installs || command == .recover) && global.managesUnits
     try reject(
       "--only is an option of install, secrets and recover, without --no-start",

@@ -98,6 +98,7 @@ final class ParsedArguments {
     case "--unless-confirmed": rollback.waitsForConfirmation = true
     case "--if-unconfirmed": rollback.requiresUnconfirmedRelease = true
     case "--new": health.isNewRelease = true
+    case "--except-held": health.exceptsHeldUnits = true
     case "--live":
       health.checksLivenessOnly = true
       firstBoot.checksLivenessOnly = true

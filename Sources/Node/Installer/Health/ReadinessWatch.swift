@@ -15,6 +15,7 @@ struct ReadinessWatch {
   private let health: ReleaseHealth
   private let release: InstalledRelease
   private let checksLivenessOnly: Bool
+  private let ignoredUnits: [String]
   private let startTime: Int
   private let deadline: Int
   private let steadyPeriod: Int
@@ -35,6 +36,8 @@ struct ReadinessWatch {
     self.health = health
     self.release = release
     checksLivenessOnly = options.checksLivenessOnly
+    ignoredUnits =
+      options.exceptsHeldUnits ? OneWayHolds(tree: health.tree).findBlockedUnits(of: release) : []
     startTime = health.tree.calls.milliseconds()
     deadline = startTime + (options.timeout ?? UnitWatch.defaultTimeoutSeconds) * 1000
     steadyPeriod = (options.steadySeconds ?? 0) * 1000
@@ -81,7 +84,9 @@ struct ReadinessWatch {
       guard calls.milliseconds() >= dueTime else { return false }
     }
     health.manager.refreshStatus(of: release.units.names)
-    states = health.fetchUnitStates(of: release)
+    states = health.fetchUnitStates(of: release).filter { [ignoredUnits] in
+      !ignoredUnits.contains($0.unit.name)
+    }
     lastRefreshTime = calls.milliseconds()
     return true
   }

@@ -104,6 +104,7 @@ struct DepartureJob {
     if kind == .remove {
       context.containerImages.removeUnusedImages(isDeparting: true)
       UnitHolds(context: context).releaseAll()
+      try OneWayHolds(tree: context.tree).liftAll()
     }
     try context.confinement.removeReleaseRules()
     let installerFiles = InstallerFiles(tree: tree)

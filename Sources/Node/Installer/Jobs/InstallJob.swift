@@ -16,6 +16,8 @@ struct InstallJob {
       if try incoming.loadStagedRelease() == nil { try incoming.verifyBeforeStaging() }
       let active = try context.releases.loadActive()
       if let active, try incoming.isAlreadyInstalled(as: active) {
+        try OneWayHolds(tree: context.tree).requireStartable(
+          active.units.names, of: active, options: context.options)
         try DataRequirements(incoming: incoming).applyDataChoice()
         return activation.ensureRunning(active)
       }

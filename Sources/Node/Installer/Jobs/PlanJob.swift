@@ -33,7 +33,11 @@ struct PlanJob {
   private func printPlan(for incoming: IncomingBundle) throws(InstallerError) {
     let active = try context.releases.loadActive()
     try AbandonedData(context: context, old: active).warn(ifAbandonedBy: incoming)
-    if !alsoChecks { try OneWayTaskCheck(incoming: incoming, active: active).warn() }
+    if !alsoChecks {
+      for finding in try OneWayTaskCheck(incoming: incoming, active: active).check() {
+        console.reportWarning(finding)
+      }
+    }
     var plan = try InstallPlanner(incoming: incoming, active: active).makePlan()
     guard context.options.isJSON else { return printText(of: plan) }
     plan.missing = try findMissingBlobs(of: incoming.bundle.manifest)

@@ -51,7 +51,11 @@ struct RollbackJob {
     guard let target else {
       throw InstallerError(.layout, "this node keeps no release \(name)", help: Self.listHelp)
     }
-    if target === history[0] { return activation.ensureRunning(target) }
+    if target === history[0] {
+      try OneWayHolds(tree: context.tree).requireStartable(
+        target.units.names, of: target, options: context.options)
+      return activation.ensureRunning(target)
+    }
     guard try PendingConfirmation.load(in: tree) != nil else {
       return try rollBack(to: target, history: history, previousID: nil)
     }
@@ -96,6 +100,10 @@ struct RollbackJob {
     if let task = history.oneWayTasks(since: target).first, !context.options.skips(.oneWay) {
       throw InstallerError(
         rule: .oneWay, "the one-way task \(task) has run since \(target.title)", help: help)
+    }
+    for release in [history[0], target] {
+      try OneWayHolds(tree: context.tree).requireStartable(
+        target.units.names, of: release, options: context.options)
     }
     if let login = target.manifest.logins(notIn: history[0].manifest).first,
       !context.options.skips(.formerKey)

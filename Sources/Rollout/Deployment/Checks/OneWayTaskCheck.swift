@@ -1,59 +1,66 @@
 internal import Bundles
 internal import Diagnostics
-internal import Digests
 internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
 
-/// Warns about releases that drop or predate a one-way task, and so may run old code with migrated data.
+/// Refuses the steps that would start a program from before a one-way task that has run.
 struct OneWayTaskCheck {
   let plan: DeploymentPlan
-  /// All nodes of the fleet, including those that the plan leaves alone.
-  let fleetNodes: [FleetNode]
+  let suggestions: CommandSuggestions
 
-  /// One warning for each task. It is about the release, so the first node stands for all.
+  /// One error for each task. It is about the release, so the first node stands for all.
   var report: Report {
+    guard !plan.options.skippedRules.contains(NodeRule.oneWay.rawValue) else { return Report() }
+    // The installer reports the tasks that it finds by itself.
+    var reportedTasks = Set(
+      plan.orderedSteps.filter { $0.bundlePreview?.refusals.contains { $0.rule == .oneWay } == true }
+        .flatMap { $0.bundlePreview?.plan?.bypassedTasks ?? [] })
     var report = Report()
-    var reportedTasks: Set<String> = []
-    for step in plan.orderedSteps where step.changesRelease {
-      let stamps = step.newTaskStamps
-      // The installer also knows releases that came without a record, whereas the history also covers NixOS.
-      // Only a NixOS node itself knows whether a package of a task differs.
-      let isDowngrade = stamps.sequence < step.currentRelease?.sequence ?? 0
-      let tasks =
-        (step.bundlePreview?.plan?.bypassedTasks ?? [])
-        + stamps.oneWayTasks(bypassedAfter: step.answer?.history.taskStamps ?? [])
-        + (isDowngrade ? step.systemPreview?.oneWayTasks ?? [] : [])
-      for task in tasks where !hasMoved(task, from: step.node) && reportedTasks.insert(task).inserted {
+    for step in plan.orderedSteps {
+      let messages =
+        bypassedTasks(of: step).map { ($0, "gets a release that " + TaskStamps.describeBypass(of: $0)) }
+        + holds(inTheWayOf: step).map { ($0.task, "refuses the change: " + $0.explanation) }
+      for (task, message) in messages where reportedTasks.insert(task).inserted {
         report.merge(
           step.node.finding(
-            HistoryRules.bypassedTask,
-            message: "gets a release that " + stamps.describeBypass(of: terminalSafe(task)),
-            help: "make sure that the release's programs work with today's data"))
+            HistoryRules.bypassedTask, message: terminalSafe(message),
+            help: "deploy a program that works with today's data; or, if this one does, "
+              + "run `\(suggestions.retry) --skip \(NodeRule.oneWay.rawValue)`"))
       }
     }
     return report
   }
 
-  /// Returns whether a task has left a node together with its service, and is still one-way on another node.
-  private func hasMoved(_ task: String, from node: FleetNode) -> Bool {
-    let runsService = node.profile.services.contains { task.hasPrefix("\($0.name.value).") }
-    return !runsService && fleetNodes.flatMap(\.tasks).contains { $0.name == task && $0.declaration.isOneWay }
-  }
-}
-
-extension DeploymentStep {
-  /// The before-rollout tasks of the release that the node's profile describes.
-  var newTaskStamps: TaskStamps {
-    var digests: [String: String] = [:]
-    var oneWayTasks: [String] = []
-    for service in node.services {
-      for task in service.tasks where task.declaration.trigger == .beforeRollout {
-        digests[task.name] = service.profile.inputDigest(of: task.declaration).description
-        if task.declaration.isOneWay { oneWayTasks.append(task.name) }
-      }
+  /// Returns the one-way tasks that have run on a node since the programs of its next release were last in use.
+  private func bypassedTasks(of step: DeploymentStep) -> [String] {
+    guard step.changesRelease, let answer = step.answer else { return [] }
+    let stamps = step.newTaskStamps
+    let history = answer.history.taskStamps
+    // Only a NixOS node itself knows whether a package of a task differs.
+    let isEarlierSystem =
+      stamps.sequence < step.currentRelease?.sequence ?? 0
+      || answer.status?.keptSystems.contains { $0.digest == step.targetDigest } == true
+    let barringHolds = answer.activeOneWayHolds.filter { hold in
+      stamps.digests[hold.task] != hold.taskDigest
+        && (isEarlierSystem || stamps.isBarred(by: hold, after: history))
     }
-    return TaskStamps(sequence: targetRelease?.sequence ?? 0, digests: digests, oneWayTasks: oneWayTasks)
+    let tasks =
+      (step.bundlePreview?.plan?.bypassedTasks ?? []) + stamps.oneWayTasks(bypassedAfter: history)
+      + (isEarlierSystem ? step.systemPreview?.oneWayTasks ?? [] : []) + barringHolds.map(\.task)
+    // A service that has left the node starts no program there.
+    return tasks.filter { task in step.node.services.contains { task.hasPrefix("\($0.name).") } }
+  }
+
+  /// Returns the holds on units that a step would start with the node's present program, or with an earlier one.
+  private func holds(inTheWayOf step: DeploymentStep) -> [OneWayHold] {
+    let holds = step.answer?.activeOneWayHolds ?? []
+    switch step.action {
+    case .install: return holds.filter { $0.release == step.targetDigest }
+    case .rollback: return holds
+    case .restart(let units): return holds.filter { units.contains($0.unit) }
+    case .secrets, .reboot, .upgrade, .tasks: return []
+    }
   }
 }

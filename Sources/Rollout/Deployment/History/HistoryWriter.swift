@@ -77,7 +77,7 @@ struct HistoryWriter: Sendable {
       change.addresses = plan.moves.addressRecords[step.node.name] ?? [:]
       change.logins = Set(step.node.loginKeys.map(\.fingerprint)).sorted()
       let stamps = step.newTaskStamps
-      if !stamps.digests.isEmpty { change.taskStamps = stamps }
+      if !stamps.digests.isEmpty || !stamps.programs.isEmpty { change.taskStamps = stamps }
     }
     change.owesTasks = hasFinalTasks && step.sendsSecrets
     return change

@@ -60,6 +60,10 @@ struct NodeActivation: NodeOperation {
   /// Runs tasks one after the other, and returns the first failure.
   private func runTasks(_ tasks: ArraySlice<PlannedTask>) async -> ReleaseFailure? {
     for planned in tasks {
+      guard await OneWayGuard(update: update).placeHolds(for: planned.task) else {
+        return ReleaseFailure(
+          reason: "the old programs cannot be held for the one-way task \(planned.task.name)")
+      }
       let report = await context.runTask(
         planned, release: planned.usesStagedRelease ? step.targetDigest : nil)
       guard let error = report.errors.diagnostics.first else { continue }

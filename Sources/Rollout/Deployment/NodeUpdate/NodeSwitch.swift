@@ -26,6 +26,8 @@ struct NodeSwitch: NodeOperation {
     return await progress.whileWaiting(on: node.name, for: "the switch") { () -> Report in
       do throws(SwitchError) {
         try await completeSwitch(previousBootID: previousBootID)
+        context.oneWayLog.recordEnd(ofOldProgramsOn: node.name)
+        await OneWayGuard(update: update).liftHoldsAfterConfirmation()
         log("all services ready after \(clock.seconds) s")
         return Report()
       } catch {
@@ -61,7 +63,8 @@ struct NodeSwitch: NodeOperation {
   private func startSwitch() async throws(ConnectionFailure) -> Report {
     let switchCommand = try await update.updater.makeSwitchCommand(confirmWithin: window)
     let commands =
-      [context.leaseCommand(for: node)] + context.historyCommands(for: .inProgress) + [switchCommand]
+      [context.leaseCommand(for: node)] + OneWayGuard(update: update).commandsBeforeSwitch
+      + context.historyCommands(for: .inProgress) + [switchCommand]
     let hasLease = Mutex(false)
     let result: NodeCommand.Ending
     do throws(ConnectionFailure) {

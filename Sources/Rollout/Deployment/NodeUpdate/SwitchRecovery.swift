@@ -59,12 +59,29 @@ struct SwitchRecovery: NodeOperation {
         RolloutRules.lost, message: "could not roll back: \(diagnosis.reason); \(state)",
         help: node.system.failedRollbackHelp(suggestions: suggestions))
     }
+    let holds = await OneWayGuard(update: update).settleHolds(after: answer)
+    guard holds.isEmpty else {
+      return await makeHeldUnitsError(holds, state: state, diagnosis, outcome: failure.outcome)
+    }
     let unreadyUnits = await awaitPreviousServices(after: answer)
     if !unreadyUnits.isEmpty { state += ", but not ready: \(unreadyUnits.abridged())" }
     await update.unitWatch.restartFailedUnits()
     return node.finding(
       RolloutRules.failed, message: "failed: \(diagnosis.reason); \(state)",
       help: help(for: diagnosis, outcome: failure.outcome))
+  }
+
+  /// Returns the error for a node that has rolled back, and keeps the programs from before a one-way task stopped.
+  private func makeHeldUnitsError(
+    _ holds: [OneWayHold], state: String, _ diagnosis: Diagnosis, outcome: NodeShell.Outcome?
+  ) async -> Report {
+    context.oneWayLog.recordEnd(ofOldProgramsOn: node.name)
+    await update.unitWatch.restartFailedUnits()
+    let explanations = holds.map(\.explanation).joined(separator: "; ")
+    return node.finding(
+      RolloutRules.failed, message: "failed: \(diagnosis.reason); \(state), but \(explanations)",
+      help: help(for: diagnosis, outcome: outcome) + "; or, "
+        + suggestions.advice(forLifting: holds, on: node))
   }
 
   /// Finds the cause of a failure and the units that have failed, and logs their journals.

@@ -6,10 +6,19 @@ internal import FleetModel
 extension DeploymentPlan {
   /// The lines about changes other than files and units, most of which a rollback does not undo.
   var lastingChangeNotes: [String] {
-    let oneWayNotes = tasks.filter(\.task.declaration.isOneWay).map {
-      "task \($0.task.name) is one-way: a node that rolls back automatically runs with the new data"
+    packageNotes + hostNotes + dataNotes + oneWayNotes
+  }
+
+  /// The lines about the services that a failure leaves stopped, because a one-way task has outdated their old programs.
+  private var oneWayNotes: [String] {
+    // Without the nodes' answers, it is not known which of them have an earlier release.
+    let names =
+      snapshot == nil
+      ? tasks.filter(\.task.declaration.isOneWay).map(\.task.name)
+      : orderedSteps.flatMap(\.neededOneWayHolds).map(\.task)
+    return Set(names).sorted().map { task in
+      "task \(task) is one-way: if a node then fails, it rolls back and leaves \(task.prefix { $0 != "." }) stopped"
     }
-    return packageNotes + hostNotes + dataNotes + oneWayNotes
   }
 
   /// The lines about packages that are installed, removed or left on the nodes.

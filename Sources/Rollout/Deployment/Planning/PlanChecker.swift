@@ -53,7 +53,7 @@ struct PlanChecker {
       NodeStateCheck.placeholderFindings(of: plan.nodes),
       checkLeaders(),
       DistributionCheck(plan: plan, isInLab: facts.fleet.secrets.isOfLab, suggestions: suggestions).report,
-      OneWayTaskCheck(plan: plan, fleetNodes: facts.fleet.nodes).report,
+      OneWayTaskCheck(plan: plan, suggestions: suggestions).report,
       checkData(),
       HomeCheck(plan: plan, suggestions: suggestions).report,
     ]

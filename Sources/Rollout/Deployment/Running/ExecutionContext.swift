@@ -18,6 +18,7 @@ struct ExecutionContext: Sendable {
   /// The node that is updated first and alone. If it fails, no other node needs a rollback.
   var firstUpdatedNode: Name?
   let upgrades: UpgradeLog = .init()
+  let oneWayLog: OneWayLog = .init()
 
   /// The number of lines of a program or a journal that are logged.
   private static let quotedLineLimit: Int = 20
@@ -70,7 +71,10 @@ struct ExecutionContext: Sendable {
       }
       let output = result.status == 0 ? result.output : result.output + [.newline] + result.errors
       logOutput(output, of: node)
-      guard result.status != 0 else { return Report() }
+      guard result.status != 0 else {
+        oneWayLog.recordRun(of: task)
+        return Report()
+      }
       return node.finding(
         RolloutRules.task, message: "failed in task \(task.name): \(NodeShell.Outcome(result).message)",
         help: "fix the cause, then run `\(suggestions.retry)`" + extraHelp)

@@ -30,12 +30,17 @@ struct RolloutExecutor {
 
   /// Runs the phases up to the first that fails, and returns their findings.
   mutating func run() async -> Report {
+    let context = rollout.context
+    context.oneWayLog.expect(rollout.plan.tasks)
     do throws(PhaseFailure) {
       for phase in PhaseSequence(for: rollout.plan.options).rollout { try await run(phase) }
+      return findings.report
     } catch {
       // The collector has the errors.
+      var report = findings.report
+      report.merge(context.oneWayLog.warnings(for: rollout.plan, suggestions: context.suggestions))
+      return report
     }
-    return findings.report
   }
 
   /// Runs one phase and collects its findings. Throws if the phase fails.

@@ -84,7 +84,8 @@ struct BundleUpdater: NodeUpdater {
 
   /// Has the installer wait until all services are ready and have stayed so.
   func waitUntilHealthy(_ wait: HealthWait) async throws(ConnectionFailure) -> Outcome {
-    try await shell.health(wait, isNew: step.action == .install, on: host)
+    try await shell.health(
+      wait, isNew: step.action == .install, exceptsHeldUnits: !step.unitsStayingHeld.isEmpty, on: host)
   }
 
   /// Has the installer start a rollback if the active release is unconfirmed.

@@ -57,7 +57,7 @@ struct NixOSUpdater: NodeUpdater {
   func waitUntilHealthy(_ wait: HealthWait) async throws(ConnectionFailure) -> Outcome {
     let isNew = step.action == .install
     // Only a release ends the hold of a new installation.
-    let heldUnits = isNew ? [] : step.answer?.status?.heldUnits ?? []
+    let heldUnits = isNew ? [] : (step.answer?.status?.heldUnits ?? []) + step.unitsStayingHeld
     var query = step.node.fullQuery
     query.units.removeAll { entry in heldUnits.contains { entry.hasSuffix(":" + $0) } }
     return try await shell.health(wait, ofNixOS: query, isNew: isNew, on: host)

@@ -108,6 +108,9 @@ public struct NodeChange: Hashable, Sendable {
         JSONValue.object(stamps.digests.map { JSONValue.Member($0.key, .string($0.value)) }).sorted
       },
       "oneWayTasks": .strings(ifAny: taskStamps?.oneWayTasks ?? []),
+      "programDigests": taskStamps.map { stamps in
+        JSONValue.object(stamps.programs.map { JSONValue.Member($0.key, .string($0.value)) }).sorted
+      },
     ])
   }
 
@@ -132,9 +135,11 @@ public struct NodeChange: Hashable, Sendable {
     if let members = json["taskDigests"]?.members {
       var digests: [String: String] = [:]
       for member in members { digests[member.key] = member.value.text }
+      var programs: [String: String] = [:]
+      for member in json["programDigests"]?.members ?? [] { programs[member.key] = member.value.text }
       taskStamps = TaskStamps(
         sequence: to.sequence ?? 0, digests: digests,
-        oneWayTasks: json["oneWayTasks"]?.elements?.compactMap(\.text) ?? [])
+        oneWayTasks: json["oneWayTasks"]?.elements?.compactMap(\.text) ?? [], programs: programs)
     }
     (owesTasks, self.time) = (json["tasks"] == .bool(true), time)
   }

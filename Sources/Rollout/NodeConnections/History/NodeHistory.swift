@@ -119,12 +119,12 @@ public struct NodeHistory: Hashable, Sendable {
     return files
   }
 
-  /// The before-rollout tasks of the active release, followed by those of all releases that were deployed.
+  /// The before-rollout tasks of the active release, followed by those of all confirmed releases, the latest first.
   ///
   /// A release that came without a record has no tasks.
   public var taskStamps: [TaskStamps] {
     let noTasks = TaskStamps(sequence: active?.sequence ?? 0, digests: [:], oneWayTasks: [])
-    return [origin?.taskStamps ?? noTasks] + effective.compactMap(\.taskStamps)
+    return [origin?.taskStamps ?? noTasks] + effective.filter(\.isConfirmed).compactMap(\.taskStamps)
   }
 
   /// Whether the tasks that follow the rollout of the active release have not run.

@@ -93,6 +93,9 @@ for timer in /etc/systemd/system/*.timer; do
     esac
   done <"$job" || echo "unreadable cannot read $job"
 done
+for hold in /etc/systemd/system.control/*.d/imagegen-one-way.conf; do
+  [ ! -e "$hold" ] || sed -n 's/^X-OneWay=/hold &/p' "$hold" || echo "unreadable cannot read $hold"
+done
 
 kernel=$(uname -r)
 echo "kernel $kernel"

@@ -8,4 +8,6 @@ final class HealthOptions {
   var checksLivenessOnly: Bool = false
   /// Whether the release has just been installed, and is not the target of a rollback (`--new`).
   var isNewRelease: Bool = false
+  /// Whether the units that a one-way task keeps stopped do not count (`--except-held`).
+  var exceptsHeldUnits: Bool = false
 }

@@ -1,0 +1,92 @@
+"""After a one-way task, the program from before it never starts unasked."""
+
+import re
+
+from lab import LabCase
+
+APP = """service: notes
+program: {main: {source: ../../start}}
+command: [{program: main}]
+user: notes
+state: {data: 1MiB}
+health: {steady: 1s}
+tasks:
+  tidy: {schedule: "03:00", script: /opt/notes/start once}
+"""
+TASK = "  migrate: {when: before-rollout, one-way: true, script: 'echo 2 >/var/lib/notes/schema'}\n"
+PROGRAM = '#!/bin/sh\necho "%s sees $(cat /var/lib/notes/schema)" >>/var/lib/notes/log\n[ -n "$1" ] || %s\n'
+OTHER = "service: other\nprogram: {sleep: {path: /usr/bin/sleep}}\ncommand: [{program: sleep}, infinity]\nhealth: {steady: 0s}\n"
+
+
+class OneWay(LabCase):
+    example, fleet, nodes = "Tests/Rollout/Lab/fleets/notes", "shop", {"web1": "10.77.0.11", "web2": "10.77.0.12"}
+
+    def release(self, name, task="", works=True):
+        (self.lab.project / "start").write_text(PROGRAM % (name, "exec sleep infinity" if works else "exit 1"))
+        (self.lab.profiles / "services/notes.yaml").write_text(APP + task)
+        self.lab.next_version()
+        self.lab.run("chmod +x start; git init -q; git add start")
+
+    def starts(self, name):
+        """How often a program has met the migrated data."""
+        return self.lab.on("web1", "cat /var/lib/notes/log").count(f"{name} sees 2")
+
+    def is_running(self, node, unit="notes"):
+        return self.lab.on(node, f"systemctl is-active {unit} || true").strip() == "active"
+
+    def test_1_a_failed_release_leaves_the_old_program_stopped(self):
+        lab = self.lab
+        (lab.profiles / "services/other.yaml").write_text(OTHER)
+        for node in self.nodes:
+            lab.edit(f"nodes/{node}.yaml", "services: .*", "services: [notes, other]")
+        self.release("old")
+        lab.pin()
+        lab.deploy()
+        before = lab.versions()
+        self.release("broken", TASK, works=False)
+        self.assertIn("leaves notes stopped", lab.run("imagegen deploy shop --dry-run"))
+        said = lab.deploy("--canary web1", 1)
+        self.assertIn("notes.service stays stopped", said)
+        self.assertIn("the program from before it still runs on web2", said)
+        self.assertEqual(lab.versions(), before)
+        lab.power_cycle("web1")
+        lab.on("web1", "systemctl start notes notes-tidy other")
+        self.assertEqual((self.starts("old"), self.is_running("web1"), self.is_running("web2")), (0, False, True))
+        self.assertIn("--skip ND049", lab.run("imagegen status shop", 1))
+
+    def test_2_other_services_restart_and_nothing_brings_the_old_program_back(self):
+        self.lab.run("imagegen restart other web1 --yes")
+        self.assertIn("--skip ND049", self.lab.run("imagegen restart notes web1 --yes", 1))
+        self.lab.on("web1", "! imagegen-install restart notes.service")
+        for task in "", TASK:
+            self.release("old", task)
+            self.assertIn("--skip ND049", self.lab.deploy(status=1))
+        self.assertEqual(self.starts("old"), 0)
+
+    def test_3_the_printed_command_starts_the_old_program(self):
+        command = re.search("`(imagegen restart [^`]*)`", self.lab.run("imagegen status shop", 1))[1]
+        self.lab.run(command + " --yes")
+        self.assertEqual((self.starts("old"), self.is_running("web1")), (1, True))
+
+    def test_4_a_mended_release_ends_a_hold_and_the_task_may_then_go(self):
+        lab = self.lab
+        self.release("broken", TASK, works=False)
+        lab.deploy("--canary web1", 1)
+        self.release("new", TASK)
+        lab.deploy()
+        self.assertEqual(lab.on("web1", "find /etc/systemd -name 'imagegen-one-way*'"), "")
+        self.release("new")
+        self.assertNotRegex(lab.deploy(), "ND049|RO189")
+        self.release("old")
+        self.assertIn("before the one-way task notes.migrate", lab.deploy(status=1))
+        self.assertEqual(self.starts("old"), 1)
+        lab.deploy("--skip ND049")
+        self.assertEqual(self.starts("old"), 2)
+
+    def test_5_a_plan_that_is_not_carried_out_is_no_success(self):
+        lab = self.lab
+        lab.run("imagegen deploy shop </dev/null")
+        self.release("newer")
+        for command in "deploy shop", "rollback shop --skip ND049", "restart notes shop", "remove web2":
+            self.assertIn("nothing was changed", lab.run(f"imagegen {command} </dev/null", 1))
+            lab.run(f"imagegen {command} --dry-run </dev/null")
