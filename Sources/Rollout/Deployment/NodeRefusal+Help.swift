@@ -34,7 +34,7 @@ extension NodeRefusal {
     case .dataChoice:
       return "if a service was renamed or moved, bring its data along; on a replaced server, run "
         + "`\(suggestions.retry(with: .restore))`; if there is no data yet, run "
-        + "`\(suggestions.retry(with: .startEmpty))`"
+        + "`\(suggestions.retry(with: .startEmpty))`, which deletes nothing"
     case .replaceOrKeep:
       let name = shellWord(subject ?? "")
       let replacement =

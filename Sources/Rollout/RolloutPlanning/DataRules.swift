@@ -15,8 +15,8 @@ public enum DataRules {
   public static let notRestored: Rule = Rule(
     "RO140", "not-restored",
     finds: """
-      A `--restore` for nodes that have no restore task or whose data is in use, or a new node that keeps its own \
-      files in place of a backup.
+      A `--restore` for nodes that have no restore task or whose data is in use, one that would start a service \
+      empty, or a new node that keeps its own files in place of a backup.
       """,
     why: "A restore never overwrites data that has been served: that may be newer than any backup.",
     example: "imagegen deploy web1 --restore  # on the server that runs",
@@ -33,7 +33,7 @@ public enum DataRules {
     instead: "fleet: {schema: 1, name: registry}  # until `deploy --restore` has succeeded")
 
   public static let restoredVoters: Rule = .init(
-    "RO201", "too-many-restored-voters", .warning,
+    "RO201", "too-many-restored-voters",
     finds: "A restore of voters after which their group has more members than a bare majority.",
     why: """
       The voters' snapshots are from different times. Older members can outvote the newest, and the members can then \

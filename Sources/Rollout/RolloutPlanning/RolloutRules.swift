@@ -188,10 +188,11 @@ public enum RolloutRules {
   /// Inputs of a generated flake that Nix resolves anew.
   public static let floatingInputs = Rule(
     "RO079", "floating-inputs", .warning,
-    finds: "An update or an installation of NixOS nodes whose flake has inputs that are not pinned.",
+    finds:
+      "A dry run for NixOS nodes whose flake has inputs that are not pinned. A real run writes the lock.",
     why: "Every run may bring other packages, and no commit records which ones a node has.",
-    example: "imagegen deploy etcd --yes",
-    instead: "imagegen pin etcd --missing && imagegen deploy etcd --yes")
+    example: "imagegen deploy etcd --dry-run",
+    instead: "imagegen pin etcd --missing && imagegen deploy etcd --dry-run")
 
   /// All of them, in order of code.
   public static let all = [

@@ -38,27 +38,26 @@ class TwoGroups(LabCase):
         self.assertNotIn("group kv", said)
         self.lab.deploy()
 
-    def test_3_a_release_that_bypasses_a_one_way_task_gets_a_warning(self):
+    def test_3_a_downgrade_past_a_one_way_task_is_refused(self):
         self.lab.run("cp -a profiles before")
         self.lab.edit("services/kv.yaml", r"\Z", TASK)
         self.lab.release("kv")
         self.assertNotIn("RO189", self.lab.deploy())
         self.assertIn("ND049: the one-way task kv.migrate has run", self.lab.run("imagegen rollback two-groups --yes", 1))
 
-        warning = r"warning\[RO189\]: node0\d gets a release that drops the one-way task kv.migrate"
-        self.assertRegex(self.lab.run("imagegen deploy two-groups --profiles before --allow-downgrade"), warning)
-        self.lab.edit("services/kv.yaml", "tasks: .*\n", "")
-        self.lab.release("kv")
+        refusal, downgrade = "from before the one-way task kv.migrate", "--profiles before --allow-downgrade --dry-run"
+        self.assertIn(refusal, self.lab.run(f"imagegen deploy two-groups {downgrade}", 1))
         # Nodes without a history, such as those that were installed by hand, rely on their installer.
         self.lab.on("node01", "rm /var/lib/imagegen/history")
-        self.assertRegex(self.lab.run("imagegen deploy node01"), warning)
-        self.assertRegex(self.lab.deploy(), warning)
+        self.assertIn(refusal, self.lab.run(f"imagegen deploy node01 {downgrade}", 1))
+        self.lab.edit("services/kv.yaml", "tasks: .*\n", "")
+        for _ in range(2):
+            self.lab.release("kv")
+            self.assertNotRegex(self.lab.deploy(), "RO189|ND049")
 
         # The history still knows the task when no kept release has it.
-        self.lab.release("kv")
-        self.assertNotIn("RO189", self.lab.deploy())
         self.lab.on("node02", "imagegen-install gc")
-        self.assertRegex(self.lab.run("imagegen deploy node02 --profiles before --allow-downgrade"), warning)
+        self.assertIn(refusal, self.lab.run(f"imagegen deploy node02 {downgrade}", 1))
 
     def test_4_a_failed_command_probe_shows_its_last_line(self):
         self.lab.edit("services/kv.yaml", "health: .*", "health: {ready: {command: [/usr/bin/python3, -c, 'import no_driver']}}")

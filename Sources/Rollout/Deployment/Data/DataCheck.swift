@@ -82,21 +82,18 @@ struct DataCheck {
   }
 
   /// Reports a packaged service that moves to other nodes, and may leave data that no profile declares behind.
-  ///
-  /// Only PostgreSQL is known to have such data, so other packages get a warning.
   private func undeclaredDataFindings(for placement: ServicePlacement) -> Report {
     guard let previousNode = placement.nodesBefore.subtracting(placement.plannedNodes).min(),
       placement.nodesBefore.isDisjoint(with: placement.plannedNodes),
       let step = placement.arrivingNodes.min().flatMap({ plan.steps[$0] }),
       let service = step.node.profile.services.first(where: { $0.name.value == placement.name }),
-      service.declaresData != false, service.dataDirectories.isEmpty,
+      service.declaresData != false, !service.isKnownToBeStateless, service.dataDirectories.isEmpty,
       !plan.restoredData(on: step.node.name).contains(service.unit)
     else { return Report() }
     return step.node.finding(
       DataRules.leftBehind,
       message: "would start \(placement.name) without any data that its package keeps on \(previousNode)",
-      help: "name its directory in `state`; or, if it has none or you will load a dump, \(startEmptyHelp)",
-      severity: service.isPostgreSQL ? .error : .warning)
+      help: "name its directory in `state`; or, if it has none or you will load a dump, \(startEmptyHelp)")
   }
 
   /// Returns whether any node uses the data directory at `path` both before and after the rollout.

@@ -15,7 +15,7 @@ struct LostClusterCheck {
   var report: Report {
     let groups = fleet.model.groups.values.sorted { $0.name.value < $1.name.value }
     var report = Report()
-    for finding in groups.compactMap({ emptyClusterFinding(for: $0) ?? mixedSnapshotWarning(for: $0) }) {
+    for finding in groups.compactMap({ emptyClusterFinding(for: $0) ?? mixedSnapshotError(for: $0) }) {
       report.add(finding)
     }
     return report
@@ -36,8 +36,8 @@ struct LostClusterCheck {
     )
   }
 
-  /// Returns the warning that voters are restored although the group has a majority without one of them.
-  private func mixedSnapshotWarning(for group: QuorumGroup) -> Diagnostic? {
+  /// Returns the error that voters are restored although the group has a majority without one of them.
+  private func mixedSnapshotError(for group: QuorumGroup) -> Diagnostic? {
     let voters = group.voters.map(\.value)
     let restored = voters.filter { isRestored(group.service.value, on: $0) }
     let running = voters.filter { voter in

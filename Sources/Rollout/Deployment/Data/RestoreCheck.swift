@@ -78,7 +78,27 @@ struct RestoreCheck {
           help: "give --set-aside only a directory that ND066 names", severity: .warning))
     }
     for node in restorableNodes { report.merge(skippedRestoreFindings(for: node)) }
+    for step in plan.orderedSteps { report.merge(emptyStartFindings(for: step)) }
     return report
+  }
+
+  /// Reports data that starts empty on a node without a restore task. A cluster's member gets its data from its peers.
+  private func emptyStartFindings(for step: DeploymentStep) -> Report {
+    let profile = step.node.profile
+    guard step.action == .install, profile.restoreScopes.isEmpty else { return Report() }
+    let emptyPaths = plan.emptyData(of: step)
+    let emptyData = profile.services.filter { $0.hasData && !profile.replicates($0) }.flatMap { service in
+      let isNewDatabase =
+        step.isFirstRelease && service.dataDirectories.isEmpty && !service.isKnownToBeStateless
+      return isNewDatabase ? [service.unit] : service.dataDirectories.filter(emptyPaths.contains)
+    }
+    guard !emptyData.isEmpty else { return Report() }
+    let name = step.node.name.description
+    return step.node.finding(
+      DataRules.notRestored, message: "has no restore task, so \(emptyData.abridged()) would start empty",
+      help: "add the service that has made its backups; or restore the others with "
+        + "`\(suggestions.retry) --without \(name)`, and then run `\(suggestions.startEmptyCommand(for: name))`"
+    )
   }
 
   /// Warns if a node restores nothing because it has its data, unless its installer has already reported that.
