@@ -40,6 +40,8 @@ public struct ConfigurationFile: Sendable {
 
   /// Whether a change restarts a service that reloads for others.
   public var restarts: Bool = false
+  /// Whether the profile says that a program reads it on NixOS.
+  public var isReadOnNixOS: Bool = false
   /// The secrets for which the content has markers.
   public var secrets: [Secret] = []
   /// Beginnings of the lines that belong to the daemon.

@@ -19,6 +19,17 @@ extension Service {
     declaresData ?? (!dataDirectories.isEmpty || isPostgreSQL || (existingUnit != nil && isDependency))
   }
 
+  /// Returns whether the profile accepts that the content of a directory is lost.
+  public func mayLose(_ directory: String) -> Bool {
+    declaresData == false || disposablePaths.contains { $0.value.description == directory }
+  }
+
+  /// Returns the edit with which the profile accepts that the content of a directory is lost.
+  public func edit(acceptingLossOf directory: String) -> String {
+    "set `may-lose: [\((disposablePaths.map(\.value.description) + [directory]).joined(separator: ", "))]`"
+      + " in \(name.value)"
+  }
+
   /// Whether its unit is one of PostgreSQL's, whose data is in no `state`.
   public var isPostgreSQL: Bool {
     existingUnit.map { $0.value.hasPrefix("postgresql.") || $0.value.hasPrefix("postgresql@") } ?? false

@@ -41,6 +41,10 @@ public struct Service: Sendable {
   public var state: [StateDirectory]
   /// The value of `has-data`, if the profile has that key.
   public var declaresData: Bool?
+  /// Whether the profile says that its files can be copied while it runs.
+  public var isSafeToCopy: Bool = false
+  /// The directories whose content may be lost, according to the profile.
+  public var disposablePaths: [Sourced<TargetPath>] = []
   /// Whether another service of the fleet may keep data in this one.
   public var isDependency: Bool = false
   /// Whether it gets a directory below /run.

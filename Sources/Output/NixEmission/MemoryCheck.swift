@@ -1,5 +1,5 @@
-internal import Encodings
 internal import Diagnostics
+internal import Encodings
 internal import FleetModel
 
 /// What a node needs after its next start, and would not find in memory.
@@ -16,10 +16,21 @@ struct MemoryCheck {
 
   var report: Report {
     var report: Report = Report()
-    for finding in [secrets, records].compactMap(\.self) + node.services.flatMap(data(of:)) {
+    for finding in [secrets, records].compactMap(\.self) + lastingDisposablePaths
+      + node.services.flatMap(data(of:))
+    {
       report.add(finding)
     }
     return report
+  }
+
+  /// The errors about entries of `may-lose` that are on a disk, and so have no effect.
+  private var lastingDisposablePaths: [Diagnostic] {
+    disk.disposablePaths.filter { !disk.isInMemory($0.value) }.map { path in
+      finding(
+        .recordsInMemory, "\(path.value) is not in memory on \(name)", at: path.span,
+        help: "remove it from `may-lose`")
+    }
   }
 
   private var secrets: Diagnostic? {
@@ -50,10 +61,13 @@ struct MemoryCheck {
     let written: [(path: Sourced<String>, volume: String)] = service.writablePaths.filter { path in
       DataPath.isForData(path.value.description)
     }.map { ($0.map(\.description), $0.value.description) }
-    return (states + written).filter { isLost($0.path.value) }.map { path, volume in
+    return (states + written).filter { isLost($0.path.value) && !service.mayLose($0.path.value) }.map {
+      path, volume in
       finding(
         .stateInMemory, "\(service.name.value) loses its data in \(path.value) when \(name) starts again",
-        at: path.span ?? service.name.span, help: "add a volume for \(volume)")
+        at: path.span ?? service.name.span,
+        help: "add a volume for \(volume); or, if the service can rebuild it, "
+          + service.edit(acceptingLossOf: path.value))
     }
   }
 
@@ -74,6 +88,8 @@ struct MemoryCheck {
     // NixOS mounts /nix early by itself.
     if hasPersistVolume { lines.append(#"fileSystems."/persist".neededForBoot = true;"#) }
     let directories: String = lost.map(\.path).joined(separator: " ")
+    let disposable = (disk.disposablePaths.map(\.value.description) + lost.map(\.path)).joined(
+      separator: ", ")
     if losesMachineID {
       lost.append(("/etc/machine-id", "its machine ID"))
       lines.append(#"environment.etc.machine-id.source = "\#(place)/etc/machine-id";"#)
@@ -85,8 +101,17 @@ struct MemoryCheck {
       help: """
         add a volume for /var/lib before you install it; if it runs already, run \
         `mkdir -p \(place) \(directories) && cp -a --parents \(paths) \(place)` there, and add these lines to a module \
-        in `nix`: `\(lines.joined(separator: " "))`
-        """)
+        in `nix`: `\(lines.joined(separator: " "))`; or, to do without them, set `may-lose: [\(disposable)]` in `disk`
+        """, severity: keepsData ? nil : .warning)
+  }
+
+  /// Whether a service has data or a membership that outlasts a start, and so depends on the node's records.
+  private var keepsData: Bool {
+    node.services.contains { service in
+      let directories = service.dataDirectories
+      return service.join != nil || service.setup != nil
+        || (directories.isEmpty ? service.hasData : !directories.allSatisfy(service.mayLose))
+    }
   }
 
   private var losesMachineID: Bool {
@@ -111,7 +136,8 @@ struct MemoryCheck {
       OwnDiskCheck.mentions(places.map { "fileSystems." + $0 }, on: node)
       || OwnDiskCheck.mentions(["persistence", "preservation", "\"bind\""], on: node)
         && OwnDiskCheck.mentions(places, on: node)
-    return TargetPath(path).map(disk.isInMemory) == true && !isMounted
+    let isAccepted = disk.disposablePaths.contains { $0.value.description == path }
+    return TargetPath(path).map(disk.isInMemory) == true && !isMounted && !isAccepted
   }
 
   private func finding(
@@ -132,21 +158,26 @@ extension Rule {
     instead: "secrets-directory: /var/lib/secrets  # on a volume")
 
   static let stateInMemory = Rule(
-    "NX033", "state-in-memory", .warning,
+    "NX033", "state-in-memory", stopsOnlyReleases: true,
     finds: "A service whose state directory is in memory.",
-    why: "The service starts without its data each time the node starts.",
+    why: """
+      The service starts without its data each time the node starts. If it can rebuild the directory, as a cache can, \
+      name that in its `may-lose`.
+      """,
     example: "disk: {tmpfs: {/: 2GiB}, volumes: {nix: rest}}",
-    instead: "disk: {tmpfs: {/: 2GiB}, volumes: {nix: 40GiB, data: rest}}",
-    ignoreWhen: "The service can rebuild its data, as a cache does.")
+    instead: "disk: {tmpfs: {/: 2GiB}, volumes: {nix: 40GiB, data: rest}}")
 
   static let recordsInMemory: Rule = Rule(
-    "NX036", "records-in-memory", .warning,
-    finds: "A NixOS node that has the records of NixOS or of imagegen in memory.",
+    "NX036", "records-in-memory", stopsOnlyReleases: true,
+    finds: """
+      A NixOS node that has the records of NixOS or of imagegen in memory. It is a warning if no service keeps data \
+      there.
+      """,
     why: """
       NixOS numbers the accounts anew at each boot, so a service can come to own another's files. The node also forgets \
-      which releases it has run, and repeats its first-boot steps.
+      which releases it has run, and repeats its first-boot steps. If a module from a flake input keeps these \
+      directories, name them in `disk.may-lose`.
       """,
     example: "disk: {tmpfs: {/: 2GiB}, volumes: {nix: 40GiB, persist: rest}}",
-    instead: "disk: {tmpfs: {/: 2GiB}, volumes: {nix: 40GiB, data: rest}}",
-    ignoreWhen: "A module from a flake input keeps these directories on a disk.")
+    instead: "disk: {tmpfs: {/: 2GiB}, volumes: {nix: 40GiB, data: rest}}")
 }

@@ -35,15 +35,15 @@ public enum FleetLoading {
   /// A node in full, checked on its own.
   public static func node(_ name: Name, in context: FleetContext) -> Checked<ResolvedNode> {
     var checked = NodeResolution.resolve(name, in: context)
-    if let node = checked.value, !checked.report.hasErrors {
+    if let node = checked.value, !checked.report.hasFaults {
       let isAwaited: Bool = context.awaitsHardware && node.lacksHardware
-      for finding in NodeCheck.report(on: node.node).diagnostics
+      for finding in context.profiles.reading.weigh(NodeCheck.report(on: node.node)).diagnostics
       where !isAwaited || finding.code != FleetRules.unmatchedLink.code {
         checked.report.add(finding)
       }
     }
     if let outputs = context.builtOutputs, !context.abridgesFiles, var resolved = checked.value,
-      !checked.report.hasErrors
+      !checked.report.hasFaults
     {
       checked.report.merge(outputs.fill(&resolved.node))
       checked.value = resolved

@@ -64,11 +64,12 @@ class Machines(FleetCase):
         self.edit("nodes/web.yaml", "{root: rest}",
                   "{nix: 40GiB, persist: rest}\n  tmpfs: {/: 2GiB}\nsecrets-directory: /persist/secrets")
         self.edit("services/store.yaml", "user:", "writes: [/srv/store, /run/store, /persist/store]\nuser:")
-        said = self.imagegen("check")
+        said = self.imagegen("check", 1)
         self.assertEqual(re.findall(r"loses its data in (\S+)", said), ["/srv/store"])
         command, lines = re.search(r"(?s)NX036.*?run `(.*?)` there.*?: `(.*?)`", said).groups()
         (self.work / "profiles/parts/nix/kept.nix").write_text(f"{{ {lines} }}\n")
         self.edit("nodes/web.yaml", "nix: [", "nix: [nix/kept.nix, ")
+        self.edit("services/store.yaml", "user:", re.search("`(may-lose: .*?)` in store", said)[1] + "\nuser:")
         self.assertNotIn("NX036", self.imagegen("check"))
         self.call("sh", "-ec", "mkdir -p etc var/lib/nixos; touch etc/machine-id var/lib/nixos/uid-map; "
                   + command.replace(" /", " ./"))

@@ -15,10 +15,11 @@ class Files(ServerCase):
         options = "systemd.tmpfiles.rules", "services.udev.extraRules", "security.pam.services"
         self.assertEqual(self.check(*paths, status=1, **APP), [("NX055", "error", option) for option in options])
 
-    def test_a_file_that_nothing_reads_is_a_warning(self):
-        found = self.check("/etc/ssh/sshd_config.d/app.conf", "/etc/logrotate.d/app", "/etc/cron.d/app", "/etc/sudoers.d/app", **APP)
+    def test_a_file_that_nothing_reads_is_an_error(self):
+        found = self.check("/etc/ssh/sshd_config.d/app.conf", "/etc/logrotate.d/app", "/etc/cron.d/app", "/etc/sudoers.d/app",
+                           status=1, **APP)
         options = "services.openssh.extraConfig", "services.logrotate.settings", "services.cron.systemCronJobs", "security.sudo.extraConfig"
-        self.assertEqual(found, [("NX056", "warning", option) for option in options])
+        self.assertEqual(found, [("NX056", "error", option) for option in options])
 
     def test_files_that_nixos_reads_and_similar_names_are_accepted(self):
         self.assertEqual(self.check("/etc/sysctl.d/90-app.conf", "/etc/modprobe.d/app.conf", "/etc/tmpfiles.dist/app", "/etc/pam.d/app",
@@ -29,10 +30,11 @@ class Files(ServerCase):
         self.assertEqual(self.check("/etc/logrotate.d/app", tasks={"rotate": {"script": "logrotate /etc/logrotate.d"}}, **APP), [])
         included = "/etc/ssh/sshd_config.d/app.conf"
         self.assertEqual(self.check(included, module='services.openssh.extraConfig = "Include /etc/ssh/sshd_config.d/*.conf";', **APP), [])
-        self.assertEqual(len(self.check(included, module='services.openssh.extraConfig = "Include /etc/ssh/sshd_config.d/x";', **APP)), 1)
+        other = 'services.openssh.extraConfig = "Include /etc/ssh/sshd_config.d/x";'
+        self.assertEqual(len(self.check(included, status=1, module=other, **APP)), 1)
 
     def test_a_daemons_directory_is_reported_only_for_a_service_without_a_program(self):
-        self.assertEqual(self.check("/etc/nginx/conf.d/app.conf"), [("NX056", "warning", "services.nginx.virtualHosts")])
+        self.assertEqual(self.check("/etc/nginx/conf.d/app.conf", status=1), [("NX056", "error", "services.nginx.virtualHosts")])
         self.assertEqual(self.check("/etc/nginx/conf.d/app.conf", **APP), [])
 
     def test_debian_takes_them_all(self):

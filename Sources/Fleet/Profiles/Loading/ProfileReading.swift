@@ -1,4 +1,4 @@
-internal import Diagnostics
+public import Diagnostics
 
 /// What becomes of profiles that have errors.
 public enum ProfileReading: Sendable {
@@ -11,7 +11,7 @@ public enum ProfileReading: Sendable {
   case salvaging
 
   /// Returns findings with the severities that they have in this reading.
-  func weigh(_ report: Report) -> Report {
+  public func weigh(_ report: Report) -> Report {
     self == .strict ? report : report.settingSeverity(to: .warning, where: \.stopsOnlyReleases)
   }
 }

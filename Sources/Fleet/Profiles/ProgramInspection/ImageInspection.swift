@@ -82,7 +82,9 @@ struct ImageInspection {
     if let flaw = context.displacement { reader.add(flaw.finding(of: subject, at: written.span)) }
     let seen: [ScannedFile] = context.files.filter { filter.admits($0.file.name) }
     reader.admit(
-      OutgoingFiles(kind: .context(context), files: seen, subject: subject, span: written.span),
+      OutgoingFiles(
+        kind: .context(context), files: seen, publicNames: node.publicFileNames, subject: subject,
+        span: written.span),
       as: [name, context.path] + excluded.map(\.value))
     return step
   }

@@ -29,13 +29,15 @@ enum BuiltImage {
     if case .text(let word)? = service.command.first?.content.value { command = word }
     let program: String? = container.entryPoint.first ?? layout.entryPoint ?? command
     container.image?.program = program
+    let volumes = layout.volumes.compactMap { TargetPath($0.hasSuffix("/") ? String($0.dropLast()) : $0) }
+    container.image?.volumes = volumes
     service.kind = .container(container)
     let lasting: [TargetPath] =
       service.state.compactMap { TargetPath($0.seenPath) } + service.writablePaths.map(\.value)
       + service.files.map(\.path.value) + service.directories.map(\.path.value)
     var report: Report = Report()
-    for volume in layout.volumes.compactMap({ TargetPath($0.hasSuffix("/") ? String($0.dropLast()) : $0) })
-    where !lasting.contains(where: { volume.isAtOrBelow($0) }) {
+    for volume in volumes
+    where !lasting.contains(where: { volume.isAtOrBelow($0) }) && !service.mayLose(volume.description) {
       // Only one directory can have the default path.
       let number: Int = service.state.count + report.diagnostics.count + 1
       let entry: String =
@@ -44,7 +46,9 @@ enum BuiltImage {
         Diagnostic(
           ShippingRules.lostVolume,
           "\(step.subject) keeps data in \(volume), which \(service.name.value) loses at every restart",
-          at: step.output.span, help: "add a directory to `state`: `\(entry)at: \(volume)}`"))
+          at: step.output.span,
+          help: "add a directory to `state`: `\(entry)at: \(volume)}`; or, if it is only a cache, "
+            + service.edit(acceptingLossOf: volume.description)))
     }
     return report
   }

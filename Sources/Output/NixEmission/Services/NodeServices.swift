@@ -100,8 +100,8 @@ struct NodeServices {
   func add(_ account: Account, to module: inout NixSet) {
     guard account.name.value != .root else { return }
     let name: Sourced<String> = account.name.map(\.description)
-    // The units name this group, also where the user exists with another: NixOS refuses to define that user twice.
     module.add(["users", "groups", name.value], to: .set(NixSet()), name.origin, startsGroup: true)
+    // These accounts exist with another group, and NixOS refuses to define a user twice.
     guard account.name.value != node.access.user.value, name.value != "nobody" else { return }
     var set: NixSet = NixSet()
     set.add("isSystemUser", to: .boolean(true), name.origin)

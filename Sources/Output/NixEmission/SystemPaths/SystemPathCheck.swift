@@ -12,8 +12,8 @@ struct SystemPathCheck {
   var report: Report {
     var report = Report()
     for service in node.services {
-      for path in service.files.map(\.path) {
-        if let finding = examine(path, of: service) { report.add(finding) }
+      for file in service.files {
+        if let finding = examine(file.path, of: service, isRead: file.isReadOnNixOS) { report.add(finding) }
       }
       if let path = service.environmentFile?.path, let finding = examine(path, of: service) {
         report.add(finding)
@@ -22,7 +22,8 @@ struct SystemPathCheck {
     return report
   }
 
-  private func examine(_ path: Sourced<TargetPath>, of service: Service) -> Diagnostic? {
+  private func examine(_ path: Sourced<TargetPath>, of service: Service, isRead: Bool = false) -> Diagnostic?
+  {
     let file = path.value.description
     // FL072 has refused a reserved path already.
     guard let systemPath = SystemPath.containing(file), systemPath.kind != .reserved else { return nil }
@@ -35,10 +36,15 @@ struct SystemPathCheck {
         "NixOS generates \(systemPath.path) itself, so a system with \(file) cannot be built",
         at: span, help: help, node: nodeName)
     }
-    guard systemPath.kind == .unread || service.isFilesOnly, !isReferredTo(path.value, in: systemPath) else {
+    guard systemPath.kind == .unread || service.isFilesOnly, !isRead,
+      !isReferredTo(path.value, in: systemPath)
+    else {
       return nil
     }
-    return Diagnostic(.unreadFile, "nothing on NixOS reads \(file)", at: span, help: help, node: nodeName)
+    return Diagnostic(
+      .unreadFile, "nothing on NixOS reads \(file)", at: span,
+      help: help + "; or, if a program of yours reads that path, add `read-on-nixos: true` to the file",
+      node: nodeName)
   }
 
   /// Returns whether a command, a variable, a task, another file or a module of the user's names the file or its directory.
@@ -75,11 +81,12 @@ extension Rule {
     instead: #"nix: app.nix  # systemd.tmpfiles.rules = [ "d /run/app" ];"#)
 
   static let unreadFile: Rule = .init(
-    "NX056", "file-unread-on-nixos", .warning,
+    "NX056", "file-unread-on-nixos", stopsOnlyReleases: true,
     finds: "A service's file at a path that Debian's programs read, and those of NixOS do not.",
-    why:
-      "The file is deployed and has no effect. An `AllowUsers` rule for sshd, for example, restricts nobody.",
+    why: """
+      The file would have no effect. An `AllowUsers` rule for sshd, for example, restricts nobody. If a program of yours, \
+      or a module from a flake input, reads that path by itself, write `read-on-nixos: true`.
+      """,
     example: "files: {ssh: {path: /etc/ssh/sshd_config.d/app.conf, text: AllowUsers root}}",
-    instead: #"nix: ssh.nix  # services.openssh.extraConfig = "AllowUsers root";"#,
-    ignoreWhen: "A program of yours, or a module from a flake input, reads that path by itself.")
+    instead: #"nix: ssh.nix  # services.openssh.extraConfig = "AllowUsers root";"#)
 }

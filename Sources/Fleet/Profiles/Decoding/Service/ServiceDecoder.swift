@@ -52,6 +52,8 @@ struct ServiceDecoder {
     service.limits = decodeLimits()
     service.state = decodeStateDirectories(of: name.value)
     service.declaresData = tree[ServiceKeys.hasData]?.value
+    service.isSafeToCopy = tree[ServiceKeys.safeToCopy].value
+    service.disposablePaths = tree[ServiceKeys.mayLose]
     service.dependencies = decodeDependencies()
     service.rawDirectives = decodeRawDirectives()
     service.instances = tree[ServiceKeys.instances]

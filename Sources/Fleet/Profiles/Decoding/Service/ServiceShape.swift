@@ -10,7 +10,8 @@ enum ServiceShape {
   static let ofModule: KeySelection = .init(keys: [
     ServiceKeys.service, ServiceKeys.existingUnit, ServiceKeys.description, ServiceKeys.parameters,
     ServiceKeys.ports, ServiceKeys.health, ServiceKeys.tasks, ServiceKeys.posture, ServiceKeys.user,
-    ServiceKeys.credentials, ServiceKeys.hasData, ServiceKeys.state, ServiceKeys.writes,
+    ServiceKeys.credentials, ServiceKeys.hasData, ServiceKeys.safeToCopy, ServiceKeys.mayLose,
+    ServiceKeys.state, ServiceKeys.writes,
   ])
   .adding([StartKeys.timeout, StartKeys.stopTimeout, StartKeys.estimate], in: ServiceKeys.start)
 
@@ -28,7 +29,8 @@ enum ServiceShape {
   private static let withoutUnit: KeySelection = .init(keys: [
     ServiceKeys.service, ServiceKeys.description, ServiceKeys.parameters, ServiceKeys.packages,
     ServiceKeys.replaces, ServiceKeys.replacesPackages, ServiceKeys.program, ServiceKeys.requires,
-    ServiceKeys.state, ServiceKeys.writes, ServiceKeys.hasData, ServiceKeys.workingDirectory,
+    ServiceKeys.state, ServiceKeys.writes, ServiceKeys.hasData, ServiceKeys.mayLose,
+    ServiceKeys.workingDirectory,
     ServiceKeys.user, ServiceKeys.credentials, ServiceKeys.environment, ServiceKeys.files,
     ServiceKeys.validate, ServiceKeys.tasks, ServiceKeys.posture,
   ])

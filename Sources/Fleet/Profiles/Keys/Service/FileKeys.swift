@@ -4,7 +4,10 @@ internal import FleetModel
 enum FileKeys {
   static let schema: ObjectSchema = .init(
     "a file",
-    keys: [path, mode, owner, toml, json, env, text, source, builtin, build, exclude, fill, keep, restart])
+    keys: [
+      path, mode, owner, toml, json, env, text, source, builtin, build, exclude, publicFiles, fill, keep,
+      restart, readOnNixOS,
+    ])
 
   /// The value stays a text, because a final slash is only valid if the path names a directory.
   static let path: Key<String> = .init(
@@ -59,6 +62,8 @@ enum FileKeys {
       "Files and directories that nodes do not get, if the source or the output of `build` is a directory.",
     effect: .outputs([.bundle]), example: "[drafts]")
 
+  static let publicFiles: ListKey<String> = ProgramKeys.publicFiles
+
   static let fill: Field = .init(
     "fill", type: .map(key: FileFilling.marker, value: .content),
     summary: """
@@ -79,4 +84,10 @@ enum FileKeys {
     "restart", type: Grammar.boolean,
     summary: "Whether a change restarts the service although it has `reload`.", default: "false",
     example: "true")
+
+  static let readOnNixOS: DefaultedKey<Bool> = .init(
+    "read-on-nixos", type: Grammar.boolean,
+    summary:
+      "Whether a program reads the file on NixOS, although NixOS's own programs do not look at that path.",
+    default: "false", effect: .fact, example: "true")
 }

@@ -9,7 +9,8 @@ enum ServiceKeys {
 
   private static let overridableKeys: [any KeyDeclaration] = [
     description, documentation, unitName, parameters, existingUnit, container, packages, replacesPackages,
-    replaces, program, command, start, requires, wants, after, ports, state, hasData, writes,
+    replaces, program, command, start, requires, wants, after, ports, state, hasData, safeToCopy, mayLose,
+    writes,
     runtimeDirectory, workingDirectory, user, credentials, environment, environmentFile, sandbox, limits,
     files, validate, tryFirst, reload, health, join, setup, tasks, posture, instances, unit,
   ]
@@ -123,6 +124,22 @@ enum ServiceKeys {
       """,
     defaultDescription: "true with `state` or `writes`, and for an existing unit that a service depends on",
     effect: .command("deploy"), example: "false")
+
+  static let safeToCopy: DefaultedKey<Bool> = .init(
+    "safe-to-copy", type: Grammar.boolean,
+    summary: """
+      Whether a backup may read the service's files while it runs, because they are SQLite databases or are \
+      written only once.
+      """,
+    default: "false", effect: .fact, example: "true")
+
+  static let mayLose: ListKey<TargetPath> = .init(
+    "may-lose", of: Grammar.directoryPath,
+    summary: """
+      Directories whose content may be lost: a `VOLUME` of its image, or one of `state` or `writes` that is in \
+      memory.
+      """,
+    effect: .fact, example: "[/var/lib/store]")
 
   static let writes: ListKey<TargetPath> = .init(
     "writes", of: Grammar.directoryPath,

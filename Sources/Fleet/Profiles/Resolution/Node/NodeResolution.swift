@@ -85,6 +85,7 @@ public struct NodeResolution {
     configureBackup(to: &node, evaluation: peers.evaluation, report: &record.report)
     node.hosts = peers.resolveHosts(memberships: node.memberships)
     node.neighbours = peers.resolveNeighbours(of: node)
+    node.unknownNeighbours = peers.resolveUnknownNeighbours(of: node)
     node.accounts = resolveAccounts(of: node.services)
     node.clusterConfig = ClusterConfigResolution(context: context, entry: entry, settings: composed.tree)
       .resolve(for: node, secretsDirectory: secretsDirectory)
@@ -163,6 +164,7 @@ public struct NodeResolution {
   /// Reports the data that no backup saves, and adapts the node's backup job to the fleet's clusters.
   private func configureBackup(to node: inout Node, evaluation: Evaluation, report: inout Report) {
     report.merge(BackupCheck(node, in: context).report)
+    report.merge(DisposablePathCheck(node: node).report)
     guard let backup = ClusterBackup(node, in: evaluation) else { return }
     report.merge(backup.report)
     backup.configure(&node)

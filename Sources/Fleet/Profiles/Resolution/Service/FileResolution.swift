@@ -54,6 +54,7 @@ enum FileResolution {
       files[index].content = FileFilling.fill(content, of: node, &evaluation)
       files[index].secrets = evaluation.fileSecrets ?? []
       files[index].keep = node[FileKeys.keep]
+      files[index].isReadOnNixOS = node[FileKeys.readOnNixOS].value
       let restart = node[FileKeys.restart]
       files[index].restarts = restart.value
       if restart.value, !template.tree.contains(ServiceKeys.reload) {
