@@ -2,7 +2,7 @@ private import CHost
 
 /// The `.gitignore` that keeps keys and results out of a user's repository.
 public enum IgnoreFile {
-  private static let name = ".gitignore"
+  public static let name = ".gitignore"
   /// Larger files are left alone.
   private static let limit = 1 << 20
 
@@ -33,6 +33,25 @@ public enum IgnoreFile {
       added = missing
     }
     return added
+  }
+
+  /// Makes a directory ignore its own content, unless it has a `.gitignore`.
+  ///
+  /// That file ignores itself, so it outlasts `git clean -fd`, `git stash -u` and the checkout of an earlier commit.
+  public static func ignoreContent(of directory: String, matching patterns: [String] = ["*"])
+    throws(HostError)
+  {
+    let folder = try HostFolder(directory)
+    guard try folder.status(name) == nil else { return }
+    let lines = patterns == ["*"] ? patterns : patterns + ["/" + name]
+    try folder.replace(name, with: Array(lines.map { $0 + "\n" }.joined().utf8), mode: 0o644)
+  }
+
+  /// Returns whether the `.gitignore` in a directory says with `!` that git should take one of its entries.
+  public static func admits(_ entry: String, in directory: String) throws(HostError) -> Bool {
+    guard try HostFile.status(directory + "/" + name)?.kind == .file else { return false }
+    let lines = try HostFile.read(directory + "/" + name, limit: limit).split { $0 == 10 || $0 == 13 }
+    return lines.contains { $0.first == UInt8(ascii: "!") && mentions(entry, Array($0)) }
   }
 
   /// Whether the directory is in the working tree of a git repository.

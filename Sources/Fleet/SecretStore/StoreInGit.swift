@@ -30,6 +30,7 @@ struct StoreInGit {
   /// For a plain store.
   func ignore() throws(HostError) {
     try IgnoreFile.add([Self.name(of: path)], in: WorkingFolder.parent(of: path))
+    if try directory.status(Self.ignoreFile) == nil { try ignoreContent() }
   }
 
   /// For a plain store in a place that git has been told to take.

@@ -13,7 +13,7 @@ public enum StoreNote: Sendable {
   /// The key of a CA that `secrets rekey` has made, then those that it replaces.
   case succession(of: Name)
 
-  fileprivate static let folder: String = ".notes"
+  static let folder: String = ".notes"
   fileprivate static let renaming: String = "renamed to "
 
   fileprivate var path: String {

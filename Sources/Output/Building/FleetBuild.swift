@@ -40,7 +40,10 @@ public struct FleetBuild {
   /// - Parameter progress: Called after each node.
   /// - Returns: The findings and a summary. If the findings include an error, `out/FLEET` is unchanged.
   public nonisolated(nonsending) func run(progress: () -> Void = {}) async throws(CommandFailure) -> Outcome {
-    let storeReport = inputs.store.findings(of: fleet)
+    inputs.store.hideFromGit()
+    try LastCopies.hideFromGit(in: settings.out)
+    var storeReport = inputs.store.findings(of: fleet)
+    storeReport.merge(TrackedSecrets(of: inputs.store, outputDirectory: inputs.previousOutput).report)
     guard !storeReport.hasErrors else { return Outcome(report: storeReport) }
     let steps = BuildSteps(part: part, settings: settings)
     let stepReport = try steps.runAndSearchForSecrets(mayOpenStore: { needsReleaseKeys })

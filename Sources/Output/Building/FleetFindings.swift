@@ -18,6 +18,7 @@ extension FleetSelection {
       guard !fleet.hasOwnFlake else { continue }
       let store = secrets.folder(of: fleet.name.value)
       report.merge(store.findings(of: fleet))
+      report.merge(TrackedSecrets(of: store, outputDirectory: "\(out)/\(fleet.name.value)").report)
       report.merge(FleetSecrets(fleet, profiles: part.context.profiles.folder).findings(ofIdentityFor: store))
     }
     return report

@@ -88,7 +88,8 @@ public struct FleetStage: ~Copyable {
   /// Returns the names at the top of the previous output in byte order, or an empty list before the first build.
   public func listPreviousEntries() throws(StagingError) -> [String] {
     guard let previous = writer.former else { return [] }
-    return try StagingError.host { () throws(HostError) in try previous.folder.list() }.map(\.name)
+    return try StagingError.host { () throws(HostError) in try previous.folder.list() }
+      .map(\.name).filter { $0 != IgnoreFile.name }
   }
 
   /// Returns the content of a file in the previous output, or `nil` if it has no such file.
@@ -131,10 +132,20 @@ public struct FleetStage: ~Copyable {
     try writer.writeSums(digests)
   }
 
+  /// The files of a fleet's output that have secrets or their digests, as patterns of gitignore(5).
+  private static var privatePatterns: [String] {
+    ["extra-files/", "disk-keys/", NodeManifest.name, NodeManifest.sumsName].map { "/*/" + $0 }
+  }
+
   /// Flushes the stage to disk and makes it `out/FLEET` in one step. If nothing differs, the previous output stays.
   public func commit() throws(StagingError) {
     guard try writer.hasChanges() else { return }
     try writer.linkKeptPaths()
+    try StagingError.host { () throws(HostError) in
+      let isCommitted = try IgnoreFile.admits(fleet, in: outputDirectory.path)
+      try IgnoreFile.ignoreContent(
+        of: writer.stage.path, matching: isCommitted ? Self.privatePatterns : ["*"])
+    }
     do throws(HostError) { try writer.stage.syncFileSystem() } catch { throw .host(error) }
     // Check again, because someone may have added files while the build ran.
     try Self.checkForForeignFiles(in: fleetPath)

@@ -19,9 +19,10 @@ extension StageWriter {
   /// Returns whether the build has written anything, or has left out a part of the previous output.
   func hasChanges() throws(StagingError) -> Bool {
     guard let former else { return true }
-    let kept = keptPaths.withLock { $0 }
+    var kept = keptPaths.withLock { $0 }
+    kept.insert(IgnoreFile.name)
     return try StagingError.host { () throws(HostError) in
-      guard try stage.list().isEmpty else { return true }
+      guard try stage.list().isEmpty, try former.folder.status(IgnoreFile.name) != nil else { return true }
       return try !kept.covers(former.folder)
     }
   }

@@ -12,6 +12,8 @@ struct NodeManifest {
 
   /// The manifest's text.
   let bytes: [UInt8]
+  /// The mode of the manifest and the list. A password can be guessed from its digest, so they are as private as the files.
+  let mode: UInt16
 
   /// Tells of all files of a folder.
   init(
@@ -21,6 +23,7 @@ struct NodeManifest {
     let members =
       [JSONValue.Member("version", .integer(1))] + header + [JSONValue.Member("files", .array(files))]
       + footer
+    mode = folder.files.contains { $0.mode & 0o004 == 0 } ? 0o600 : 0o644
     bytes = JSONValue.object(members).pretty
   }
 

@@ -62,8 +62,8 @@ public final class StageWriter: Sendable {
     if let old, let files = unchanged.records(ofWhole: tree) {
       result.files = files
       let manifest = NodeManifest(result, header: header, footer: footer, origin: origin)
-      if try hasFile(NodeManifest.name, with: manifest.bytes, in: old),
-        try hasFile(NodeManifest.sumsName, with: manifest.sums(of: result), in: old),
+      if try hasFile(NodeManifest.name, with: manifest.bytes, mode: manifest.mode, in: old),
+        try hasFile(NodeManifest.sumsName, with: manifest.sums(of: result), mode: manifest.mode, in: old),
         try !hasOtherEntries(than: tree, in: old)
       {
         keptPaths.withLock { $0.insert(name) }
@@ -74,8 +74,8 @@ public final class StageWriter: Sendable {
     let folder = try makeFolder(name, in: stage, isShared: false)
     try write(ArtifactDirectory(tree), in: folder, former: old, unchanged: unchanged, into: &result)
     let manifest = NodeManifest(result, header: header, footer: footer, origin: origin)
-    try put(manifest.bytes, as: NodeManifest.name, mode: 0o644, in: folder)
-    try put(manifest.sums(of: result), as: NodeManifest.sumsName, mode: 0o644, in: folder)
+    try put(manifest.bytes, as: NodeManifest.name, mode: manifest.mode, in: folder)
+    try put(manifest.sums(of: result), as: NodeManifest.sumsName, mode: manifest.mode, in: folder)
     return result
   }
 
@@ -97,9 +97,11 @@ public final class StageWriter: Sendable {
   }
 
   /// Returns whether a directory of the previous output has this list or manifest as a build would write it.
-  func hasFile(_ name: String, with bytes: [UInt8], in former: FormerFolder) throws(StagingError) -> Bool {
+  func hasFile(_ name: String, with bytes: [UInt8], mode: UInt16 = 0o644, in former: FormerFolder)
+    throws(StagingError) -> Bool
+  {
     try StagingError.host { () throws(HostError) in
-      try former.folder.holds(name, bytes, mode: 0o644, owner: owner)
+      try former.folder.holds(name, bytes, mode: mode, owner: owner)
     }
   }
 

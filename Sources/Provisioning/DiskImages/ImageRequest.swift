@@ -81,7 +81,7 @@ public struct ImageRequest: Sendable {
     do throws(HostError) {
       if file == nil {
         try HostFile.makeDirectories(directory, mode: 0o755)
-        try IgnoreFile.add([Self.shelf], in: out)
+        try IgnoreFile.ignoreContent(of: "\(out)/\(Self.shelf)")
       }
       _ = try HostFolder(directory)
     } catch {

@@ -5,7 +5,7 @@ public enum StoreRules {
   /// All of them, in order of code.
   public static let all = [
     otherStore, lostSecret, missingValue, notOpened, damagedStore, earlierKey, operatorWithoutKey, plainFile,
-    knownToFormerOperator, notInGit, storedOfflineKey, uncommitted, undeclared, unfitValue,
+    knownToFormerOperator, notInGit, storedOfflineKey, uncommitted, undeclared, unfitValue, trackedSecret,
   ]
 
   public static let otherStore = Rule(
@@ -116,4 +116,11 @@ public enum StoreRules {
     example: "imagegen secrets set mail-token --from token.txt",
     instead: "head -n 1 token.txt | imagegen secrets set mail-token",
     ignoreWhen: "The program expects these lines.")
+
+  public static let trackedSecret: Rule = .init(
+    "CE064", "secret-in-git", stopsOnlyReleases: true,
+    finds: "A secret that git tracks without encryption, in a secret store or in the output of a build.",
+    why: "Everyone with a clone of the repository has it, and git's history keeps it.",
+    example: "git add --force secrets/shop",
+    instead: "imagegen operators add NAME KEY  # encrypts the store, which can then be committed")
 }

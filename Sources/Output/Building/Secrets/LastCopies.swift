@@ -18,6 +18,16 @@ struct LastCopies: Sendable {
 
   init() {}
 
+  /// Makes the copies that an earlier version has kept in this directory of results ignore themselves in git.
+  static func hideFromGit(in outputDirectory: String) throws(CommandFailure) {
+    let directory = "\(outputDirectory)/\(shelf)"
+    do throws(HostError) {
+      if (try? HostFile.status(directory))?.kind == .directory { try IgnoreFile.ignoreContent(of: directory) }
+    } catch {
+      throw .environment(error)
+    }
+  }
+
   /// Of a node that is built.
   init(_ secrets: BuiltSecrets, next: ArtifactTree, _ inputs: BuildInputs) throws(HostError) {
     try self.init(of: "\(secrets.node)", secrets.former, next: next, inputs)
@@ -63,7 +73,8 @@ struct LastCopies: Sendable {
     }
     guard !displaced.isEmpty else { return report }
     let parent = "\(inputs.settings.out)/\(Self.shelf)/\(inputs.context.fleet.name.value)"
-    try IgnoreFile.add([Self.shelf], in: inputs.settings.out)
+    try HostFile.makeDirectories(WorkingFolder.parent(of: parent), mode: 0o700)
+    try IgnoreFile.ignoreContent(of: WorkingFolder.parent(of: parent))
     var number = 1
     while try HostFile.status("\(parent)/\(number)") != nil { number += 1 }
     for (path, bytes) in displaced {
