@@ -22,6 +22,8 @@ public struct BuildStep: Sendable {
   public let output: Sourced<String>
   /// Names in the output that nodes do not get.
   public let excluded: [String]
+  /// Names in the output that the profile declares public.
+  public var publicNames: [String] = []
   public let usesAgent: Bool
   /// Where it runs: absolute, without links.
   public let directory: String

@@ -11,6 +11,8 @@ public struct Container: Sendable {
     public let user: String
     /// What the service starts in it.
     public var program: String?
+    /// The directories that it declares with `VOLUME`.
+    public var volumes: [TargetPath] = []
 
     public init(id: SHA256Digest, user: String) { (self.id, self.user) = (id, user) }
   }

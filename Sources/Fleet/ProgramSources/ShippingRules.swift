@@ -5,7 +5,7 @@ public enum ShippingRules {
   /// All of them, in order of code.
   public static let all: [Rule] = [
     missing, outside, secret, untracked, noCommit, futureCommit, privateFile, notBuilt, failedBuild,
-    foreignOutput, narrowInputs, keptFiles, unfitImage, lostVolume,
+    foreignOutput, keptFiles, unfitImage, lostVolume,
   ]
 
   public static let missing: Rule = .init(
@@ -24,8 +24,11 @@ public enum ShippingRules {
   static let secret = Rule(
     "FL082", "secret-in-source",
     finds:
-      "A .env file, a private key or a secret of the secret store in a source, in the output of a build step or in an image's context.",
-    why: "Bundles are not encrypted, and every user on the node can read a program's files.",
+      "A .env file, a private key or a secret of the secret store in a source, a payload, the output of a build step or an image's context.",
+    why: """
+      Bundles are not encrypted, and every user on the node can read a program's files. If everyone may read the file, \
+      name it in `public`.
+      """,
     example: "program: {server: {source: ../.., executable: server.py}}  # git tracks tests/key.pem",
     instead: "program: {server: {source: ../.., executable: server.py, exclude: [tests]}}")
   public static let untracked: Rule = .init(
@@ -49,13 +52,17 @@ public enum ShippingRules {
     example: "release: {from: git}  # committed on a machine with a wrong clock",
     instead: "git commit --allow-empty -m Release  # on a machine with the right time")
   static let privateFile = Rule(
-    "FL086", "private-file-in-payload", .warning,
-    finds:
-      "A payload directory with .git, a .env file, a private key, or a file that only its owner can read.",
-    why: "Every node gets all files of the directory, and every user there can read them.",
+    "FL086", "private-file-in-payload", stopsOnlyReleases: true,
+    finds: """
+      A payload directory with a .env file or a private key. It is a warning for .git, and for a file that only its \
+      owner can read.
+      """,
+    why: """
+      Every node gets all files of the directory, and every user there can read them. If everyone may read a file, name \
+      it in `public`.
+      """,
     example: "program: {server: {payload: app, executable: server.py, sha256: …}}  # with app/.env",
-    instead: "program: {server: {source: app, executable: server.py}}",
-    ignoreWhen: "The files are public.")
+    instead: "program: {server: {source: app, executable: server.py}}")
   public static let notBuilt: Rule = Rule(
     "FL087", "output-not-built", .warning,
     finds: "A build step that has not run since its source or its command changed.",
@@ -78,13 +85,6 @@ public enum ShippingRules {
       "files: {app: {source: ../.., build: {command: [npm, ci], output: node_modules}}}  # for a node with aarch64",
     instead: "files: {app: {source: ../.., build: {command: [npm, ci, --cpu=arm64], output: node_modules}}}",
     ignoreWhen: "The node does not run these files, or has the same system as this machine.")
-  public static let narrowInputs: Rule = Rule(
-    "FL098", "step-with-narrow-inputs", .warning,
-    finds: "A build step without `inputs` that is likely to read more of the repository than its source.",
-    why: "The step does not run again when another file changes, so a new commit ships old code.",
-    example: "files: {libraries: {source: ../../requirements.txt, build: {command: [make], output: vendor}}}",
-    instead: "files: {app: {source: ../.., build: {command: [make], output: vendor, inputs: repository}}}",
-    ignoreWhen: "The command reads nothing else. Say so with `inputs: source`.")
   public static let keptFiles: Rule = Rule(
     "FL099", "files-moved-from-output", .warning,
     finds: "Files in the place of a build step's output that no step is known to have made.",
@@ -101,13 +101,14 @@ public enum ShippingRules {
     example: "container: {archive: web-arm64.tar}  # for a node with x86_64",
     instead: "container: {archive: web-amd64.tar}")
   static let lostVolume: Rule = Rule(
-    "FL111", "volume-without-state", .warning,
+    "FL111", "volume-without-state", stopsOnlyReleases: true,
     finds: "A `VOLUME` of a container's image for which the service has no `state`.",
-    why:
-      "The container starts from its image every time, so what it has written there is lost at every restart.",
+    why: """
+      The container starts from its image every time, so what it has written there is lost at every restart. If the \
+      directory is only a cache, name it in `may-lose`.
+      """,
     example: "container: {from: \"postgres:17\"}  # without state",
-    instead: "state: {data: {at: /var/lib/postgresql/data}}",
-    ignoreWhen: "The directory is only a cache.")
+    instead: "state: {data: {at: /var/lib/postgresql/data}}")
 }
 
 /// What is wrong with files, before it is known which profile names them.

@@ -25,7 +25,7 @@ import Testing
     var decoder = ServiceDecoder(
       try #require(document.tree), folder: ProfileFolder(path: work, shown: "", prefix: ""))
     let decoded = decoder.decode()
-    let checked = PayloadInspection.inspect(try #require(decoded))
+    let checked = PayloadInspection.inspect(try #require(decoded)) { _, _ in }
     return (
       checked.value?.fixed.programs.first,
       checked.report.diagnostics.map { "\($0.message): \($0.help ?? "")" }

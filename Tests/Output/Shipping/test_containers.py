@@ -142,10 +142,20 @@ class Containers(ShopCase):
         self.assertNotIn("--init", options(", init: false"))
         self.assertIn("_rights=(--user=7:7 --cap-add=NET_RAW)", options(", user: '7:7', capabilities: [NET_RAW]"))
 
+    def test_a_volume_that_may_be_lost_is_named_alone(self) -> None:
+        self.archive(oci.layout(oci.Image({}, Volumes={"/data": {}, "/cache": {}})))
+        service = "container: {archive: ../../web.tar}\nstate: {data: {at: /data}}\n"
+        self.service(service)
+        said = self.user.run("imagegen build shop", 1)
+        self.assertNotIn("has-data", said)
+        self.service(service + said.split("set `")[1].split("`")[0])
+        self.bundle()
+        self.assertNotIn("FL111", self.said)
+
     def test_a_volume_needs_state(self) -> None:
         self.archive(oci.layout(oci.Image({}, Volumes={"/data/": {}})))
-        self.bundle()
-        self.assertIn("FL111", self.said)
+        self.said = self.user.run("imagegen build shop", 1)
+        self.assertIn("error[FL111]", self.said)
         self.service("container: {archive: ../../web.tar}\nstate: {" + self.said.split("`state`: `")[1].split("`")[0] + "}")
         self.bundle()
         self.assertNotIn("FL111", self.said)
@@ -155,8 +165,8 @@ class Containers(ShopCase):
         self.archive(oci.layout(oci.Image({}, Volumes={"/data": {}})))
         start = "container: {archive: ../../web.tar}\nfiles: {conf: {path: /data/shop.conf, text: a}}\nstate: {data: {at: /data/logs}"
         self.service(start + "}")
-        self.bundle()
-        self.assertIn("FL111", self.said)
+        self.said = self.user.run("imagegen build shop", 1)
+        self.assertIn("error[FL111]", self.said)
         self.service(start + ", " + self.said.split("`state`: `")[1].split("`")[0] + "}")
         self.bundle()
         self.assertNotIn("FL111", self.said)

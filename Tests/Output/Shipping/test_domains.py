@@ -50,7 +50,7 @@ class Domains(ShopCase):
         said = self.user.run("imagegen init --domain Shop.My.Example --backup --port 8000 2>&1")
         self.assertEqual(self.user.run("git status --porcelain"), "?? profiles/shop/services/backup.yaml\n?? profiles/shop/services/caddy.yaml\n")
         self.write("profiles/shop/fleet.yaml", FILES["profiles/shop/fleet.yaml"] + "\n".join(["secrets:", *re.findall("  backup-.*", said)]))
-        self.write(NODE, FILES[NODE].replace("[shop]", "[shop, caddy, backup]"))
+        self.write(NODE, FILES[NODE].replace("[shop]", "[shop, caddy, backup]") + re.search("`(firewall: true)`", said)[1])
         self.user.commit()
         self.assertRegex(self.content("etc/caddy/Caddyfile"), r"shop.my.example {\s+reverse_proxy 127.0.0.1:8000")
         self.assert_refused(INIT, 1, "already has a service")

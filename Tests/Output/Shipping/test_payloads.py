@@ -29,8 +29,8 @@ class Payloads(ShopCase):
         self.prepare("true")
         self.refused("/usr/bin/python3 -m venv --without-pip profiles/shop/app/.venv", "link .venv/bin/python.* leads out.*pip install --target")
 
-    def test_private_files_get_a_warning(self) -> None:
-        self.prepare("git init -q; touch .env token; chmod 600 token")
+    def test_files_that_may_be_private_get_a_warning(self) -> None:
+        self.prepare("git init -q; touch token; chmod 600 token")
         self.bundle()
-        for pattern in [r"has \.git,", r"has \.env,", "only their owner .*: token\n"]:
+        for pattern in [r"has \.git,", "only their owner .*: token\n"]:
             self.assertRegex(self.said, r"warning\[FL086\].*" + pattern)

@@ -115,7 +115,7 @@ class Refusals(ShopCase):
 
     def test_a_source_is_not_in_the_store(self) -> None:
         self.user.edit("command:", "files: {key: {source: ../../secrets/shop/keys/release.pub}}\ncommand:", SERVICE)
-        self.refused("imagegen secrets shop; git add -f secrets", "FL081.*is in the secret store")
+        self.refused("imagegen secrets shop; git add -f secrets/shop/keys/release.pub", "FL081.*is in the secret store")
 
     def test_the_help_for_an_untracked_executable_works_when_pasted(self) -> None:
         for before in ["git rm -q --cached server.py", "git rm -q --cached server.py; echo server.py >.git/info/exclude"]:

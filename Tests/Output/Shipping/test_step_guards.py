@@ -19,7 +19,7 @@ class Guards(SiteCase):
         self.store()
         self.step("cp -R ../secrets public")
         for verb in "build", "check":
-            self.assertRegex(self.user.run(f"imagegen {verb}", 1), r"(?s)FL082.*`exclude`: secrets\n")
+            self.assertRegex(self.user.run(f"imagegen {verb}", 1), r"(?s)FL082.*`exclude`: secrets;")
         self.user.edit("path:", "exclude: [secrets], path:", SERVICE)
         self.assertNotIn(TOKEN.encode(), self.bundle().read_bytes())
 
@@ -94,8 +94,7 @@ class Guards(SiteCase):
     def test_a_source_is_searched_too(self):
         self.store()
         self.user.edit("files:", "files:\n  styles: {source: ../../styles}", SERVICE)
-        self.bundle(f"mkdir styles; echo a={TOKEN} >styles/a; git add .")
-        self.assertIn("warning[FL082]", self.said)
+        self.refused(f"mkdir styles; echo a={TOKEN} >styles/a; git add .", "has a, a file with the secret")
         self.refused("cp secrets/shop/keys/token styles/a", "has a, a copy of the secret")
 
     def test_what_is_compiled_for_this_machine_is_named(self):

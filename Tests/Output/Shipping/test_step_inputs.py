@@ -64,14 +64,15 @@ class Inputs(SiteCase):
         self.bundle("echo '# more' >>profiles/shop/fleet.yaml; touch new.draft")
         self.assertEqual(self.runs(), 1)
 
-    def test_a_step_as_an_earlier_init_wrote_it_is_told_the_line_that_it_lacks(self):
-        self.user.edit("[sh, make], output: public, inputs: repository", "[sh, -ec, sh make], output: public", SERVICE)
+    def test_a_step_watches_the_whole_repository_unless_it_says_otherwise(self):
+        self.user.edit(", inputs: repository", "", SERVICE)
         self.bundle()
-        self.bundle("echo newer-style >static/style.css")
-        self.assertEqual(self.runs(), 1)
-        self.user.edit("output:", self.said.split("FL098")[1].split("add `")[1].split("`")[0] + ", output:", SERVICE)
-        self.assertIn(b"newer-style", self.bundle().read_bytes())
-        self.assertNotIn("FL098", self.said)
+        self.assertIn(b"newer-style", self.bundle("echo newer-style >static/style.css").read_bytes())
+        self.user.edit("output:", "inputs: source, output:", SERVICE)
+        self.bundle()
+        runs = self.runs()
+        self.bundle("echo newest-style >static/style.css")
+        self.assertEqual(self.runs(), runs)
 
     def test_a_copy_of_an_ignored_file_is_named(self):
         self.bundle("echo notes >site/pages/a.draft; echo other >unread.draft")

@@ -35,7 +35,7 @@ class Units(ShopCase):
         for unit, keys, waits in [
             ("redis", file("text: bind 10.1.0.11"), True),
             ("redis", file("json: {listen: ['http://10.1.0.11:80']}"), True),
-            ("redis", "ports: {api: {tcp: 80, from: [peers]}}\nenvironment: {BIND: {address: api}}", True),
+            ("redis", "ports: {api: {tcp: 80, from: [clients]}}\nenvironment: {BIND: {address: api}}", True),
             ("redis", file("text: peers 10.1.0.110 110.1.0.11"), False),
             ("ssh", file("text: ListenAddress 10.1.0.11"), False),
             ("router", file("text: id 10.1.0.11") + "unit: {Unit: {Before: network.target}}", False),
@@ -44,5 +44,5 @@ class Units(ShopCase):
                 self.assertEqual(WAIT in self.units(f"existing-unit: {unit}\n{keys}"), waits)
 
     def test_a_rollout_asks_a_daemon_at_the_host_of_its_probe(self) -> None:
-        self.units("existing-unit: redis\nports: {api: {tcp: 80, from: [peers]}}\nhealth: {ready: {tcp: api, host: {address: lan}}}")
+        self.units("existing-unit: redis\nports: {api: {tcp: 80, from: [clients]}}\nhealth: {ready: {tcp: api, host: {address: lan}}}")
         self.assertEqual([port["addr"] for port in self.manifest()["requires"]["ports"]], ["10.1.0.11"])

@@ -13,6 +13,8 @@ enum PayloadDirectory {
   struct Found {
     let payload: Program.Payload
     let directory: ShippedDirectory
+    /// The files that a build searches for stored secrets.
+    let outgoing: OutgoingFiles
   }
 
   static func isDirectory(_ path: String, in folder: ProfileFolder) -> Bool {
@@ -38,7 +40,7 @@ enum PayloadDirectory {
       return Checked(nil, Report(error.finding(of: "payload \(path.value)", at: path.span)))
     }
     let files = scanned.files
-    for flaw in scanned.findPrivateFiles() {
+    for flaw in scanned.findPrivateFiles(except: node.publicFileNames) {
       report.add(flaw.finding(of: "payload \(path.value)", at: path.span))
     }
     guard let program = files.first(where: { $0.file.name == executable.value }) else {
@@ -69,7 +71,10 @@ enum PayloadDirectory {
     }
     let found = Found(
       payload: program.makePayload(startingWith: start, origin: path.origin, digestOrigin: expected.origin),
-      directory: scanned.shipped)
+      directory: scanned.shipped,
+      outgoing: OutgoingFiles(
+        kind: .payload, files: files, publicNames: node.publicFileNames, subject: "payload \(path.value)",
+        span: path.span))
     return Checked(found, report)
   }
 

@@ -15,7 +15,10 @@ enum PayloadInspection {
     let isExecuted: Bool
   }
 
-  static func inspect(_ template: ServiceTemplate) -> Checked<ServiceTemplate> {
+  /// Returns the template with its payloads, and passes on the directories that a build has to search for secrets.
+  static func inspect(_ template: ServiceTemplate, noteOutgoing: (OutgoingFiles, [String]) -> Void)
+    -> Checked<ServiceTemplate>
+  {
     var report = Report()
     var template = template
     var files: [DeclaredFile] = []
@@ -37,6 +40,7 @@ enum PayloadInspection {
         {
           template.fixed.programs[index].payload = found.payload
           template.fixed.programs[index].directory = found.directory
+          noteOutgoing(found.outgoing, [template.folder.path, path.value])
         }
         continue
       }

@@ -35,7 +35,7 @@ struct SourceInspection {
         if let directory = try directory(name, from: source, node, of: template) {
           template.fixed.directories.append(directory)
         } else {
-          template.sourceTexts[name.value] = try text(of: source)
+          template.sourceTexts[name.value] = try text(of: source, publicNames: node.publicFileNames)
         }
       } catch {
         reader.add(error)
@@ -62,14 +62,18 @@ struct SourceInspection {
     let isBuilt = node.contains(FileKeys.build)
     let excluded = node[FileKeys.exclude].map { $0.map(WorkingFolder.trimmed) }
     let found: SourceFiles? = reader.read(
-      source, excluded: isBuilt ? [] : excluded.map(\.value), isShipped: !isBuilt)
+      source, excluded: isBuilt ? [] : excluded.map(\.value), publicNames: node.publicFileNames,
+      isShipped: !isBuilt)
     guard isBuilt || found?.isDirectory == true else {
       guard found != nil, let first = excluded.first else { return nil }
       throw Diagnostic(
         ProfileRules.contradiction, "source \(source.value) is a single file", at: first.span,
         help: "remove `exclude`")
     }
-    var allowed = [FileKeys.path.name, FileKeys.source.name, FileKeys.build.name, FileKeys.exclude.name]
+    var allowed = [
+      FileKeys.path.name, FileKeys.source.name, FileKeys.build.name, FileKeys.exclude.name,
+      FileKeys.publicFiles.name,
+    ]
     if template.tree.contains(ServiceKeys.reload) { allowed.append(FileKeys.restart.name) }
     for entry in node.entries where !allowed.contains(entry.key) {
       reader.add(
@@ -106,7 +110,8 @@ struct SourceInspection {
       }
       return
     }
-    guard let found = reader.read(source, excluded: excluded.map(\.value)) else { return }
+    guard let found = reader.read(source, excluded: excluded.map(\.value), publicNames: node.publicFileNames)
+    else { return }
     let subject = "source \(source.value)"
     if !found.isDirectory, let name = excluded.first {
       throw Diagnostic(
@@ -177,8 +182,10 @@ struct SourceInspection {
       help: near.map { "did you mean \($0)?" } ?? "write the path of a tracked file, relative to the source")
   }
 
-  private func text(of source: Sourced<String>) throws(Diagnostic) -> ServiceTemplate.SourceText? {
-    guard let found = reader.read(source) else { return nil }
+  private func text(of source: Sourced<String>, publicNames: [String]) throws(Diagnostic) -> ServiceTemplate
+    .SourceText?
+  {
+    guard let found = reader.read(source, publicNames: publicNames) else { return nil }
     guard !found.isDirectory, let bytes = try? HostFile.read(found.path, limit: ProfileLimits.fileBytes),
       !bytes.contains(0), let text = String(validating: bytes, as: UTF8.self)
     else {

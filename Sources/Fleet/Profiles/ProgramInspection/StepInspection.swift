@@ -29,20 +29,6 @@ struct StepInspection {
     } catch {
       flaws.append(error)
     }
-    // imagegen 0.3.0 wrote each step of `init` as such a script, and had no `inputs`.
-    let isDoubtful: Bool = !source.isDirectory || step.command.starts(with: ["sh", "-ec"])
-    if isDoubtful, node[ProgramKeys.build]?.explicitValue(of: BuildKeys.inputs) == nil,
-      source.path != source.top
-    {
-      reader.add(
-        Diagnostic(
-          ShippingRules.narrowInputs,
-          "the build step runs again only when \(subject) changes, so a commit that changes another file can ship old code",
-          at: step.output.span,
-          help:
-            "add `inputs: repository` beside `output`; or `inputs: source`, if the command reads nothing else"
-        ))
-    }
     for flaw in flaws { reader.add(flaw.finding(of: subject, at: written.span)) }
     return step
   }

@@ -9,6 +9,8 @@ public struct OutgoingFiles: Sendable {
     /// What a Dockerfile can copy.
     case context(SourceFiles)
     case output(isDirectory: Bool, places: ProjectPlaces.Resolved)
+    /// A payload that is a directory.
+    case payload
   }
 
   /// A secret of a store in one of the files.
@@ -28,30 +30,42 @@ public struct OutgoingFiles: Sendable {
   let files: [ScannedFile]
   public let subject: String
   let span: Span?
+  /// The names of the files that the profile declares public.
+  let publicNames: [String]
 
-  public init(kind: Kind, files: [ScannedFile], subject: String, span: Span?) {
+  /// The files that must not have a secret.
+  private var guardedFiles: [ScannedFile] {
+    publicNames.isEmpty ? files : files.filter { !publicNames.contains($0.file.name) }
+  }
+
+  public init(kind: Kind, files: [ScannedFile], publicNames: [String] = [], subject: String, span: Span?) {
+    self.publicNames = publicNames
     self.kind = kind
     self.files = files
     self.subject = subject
     self.span = span
   }
 
-  /// Where they are read.
-  public var contents: [(path: String, digest: SHA256Digest)] { files.map { ($0.path, $0.file.digest) } }
+  /// Where the files that must not have a secret are read.
+  public var contents: [(path: String, digest: SHA256Digest)] {
+    guardedFiles.map { ($0.path, $0.file.digest) }
+  }
 
   /// What the names and the first bytes show.
   var flaws: [ShippingFlaw] {
-    let secrets: [ScannedFile] = files.filter {
+    let secrets: [ScannedFile] = guardedFiles.filter {
       $0.secret != nil && !LibraryTestKeys.isTestKey($0, among: files)
     }
     // Each tracked file has its own command in the help.
     let groups: [[ScannedFile]] =
       switch kind {
-      case .source, .context: secrets.map { [$0] }
+      case .source, .context, .payload: secrets.map { [$0] }
       case .output: secrets.isEmpty ? [] : [secrets]
       }
     return groups.map {
-      ShippingFlaw(ShippingRules.secret, "\(verb($0[0])) \($0[0].secret ?? "")", help: help(forRefused: $0))
+      ShippingFlaw(
+        ShippingRules.secret, "\(verb($0[0])) \($0[0].secret ?? "")",
+        help: help(forRefused: $0) + publicAdvice(for: $0))
     } + pointers(severity: nil) + copiedPlaces
   }
 
@@ -83,25 +97,36 @@ public struct OutgoingFiles: Sendable {
     guard let leak = leaks.first(where: \.isWhole) ?? leaks.first,
       let file = found.first(where: { $0.path == leak.path })
     else { return Report() }
-    // A value in tracked code may be a default that the operator has also stored.
-    let isRefused: Bool =
-      if case .output = kind { true } else { leak.isWhole }
     return Report(
       Diagnostic(
         ShippingRules.secret,
         "\(subject) \(verb(file)) \(leak.isWhole ? "a copy of" : "a file with") the secret \(leak.secret)",
         at: span,
-        help: leak.isWhole
+        help: (leak.isWhole
           ? removal(of: [file] + found)
-          : "keep the value out of \(isDirectory ? found.map(\.file.name).abridged() : "it"), and let the service get it through `credentials`; "
-            + "a value that everyone may know belongs into `environment`, and not into the secret store",
-        severity: isRefused ? nil : .warning))
+          : "keep the value out of \(isDirectory ? found.map(\.file.name).abridged() : "it"), and let the service get it through `credentials`")
+          + publicAdvice(for: found)))
+  }
+
+  /// Returns the end of a help, which offers to declare these files public.
+  func publicAdvice(for found: [ScannedFile]) -> String {
+    let names = (publicNames + found.map(\.file.name)).map { name in
+      name.contains(where: { " ,:#[]{}&*!|>'\"%@`".contains($0) }) ? name.debugDescription : name
+    }
+    let key =
+      switch kind {
+      case .source: "source"
+      case .context, .output: "build"
+      case .payload: "payload"
+      }
+    return "; or, if everyone may read it, set `public: [\(names.joined(separator: ", "))]` beside `\(key)`"
   }
 
   private var isDirectory: Bool {
     switch kind {
     case .source(let source), .context(let source): source.isDirectory
     case .output(let isDirectory, _): isDirectory
+    case .payload: true
     }
   }
 
@@ -130,6 +155,7 @@ public struct OutgoingFiles: Sendable {
     switch kind {
     case .source(let source): return untracking(source, "program")
     case .context(let source): return untracking(source, "container")
+    case .payload: return "move it out of the directory"
     case .output(let isDirectory, let places):
       return "keep the command from copying it"
         + (isDirectory ? ", or add what is not needed to \(exclusion(of: found, places))" : "")

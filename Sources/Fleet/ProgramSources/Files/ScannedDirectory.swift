@@ -62,7 +62,12 @@ public struct ScannedDirectory {
   }
 
   /// Returns a finding for the secrets, git history and owner-only files that every user on a node could read.
-  public func findPrivateFiles() -> [ShippingFlaw] {
+  ///
+  /// - Parameter publicNames: The files that the profile declares public.
+  public func findPrivateFiles(except publicNames: [String]) -> [ShippingFlaw] {
+    let files = files.filter { !publicNames.contains($0.file.name) }
+    let payload = OutgoingFiles(
+      kind: .payload, files: files, publicNames: publicNames, subject: "", span: nil)
     let isOfGit = { (found: ScannedFile) in
       found.file.name.utf8.split(separator: 47).contains { $0.elementsEqual(".git".utf8) }
     }
@@ -72,21 +77,22 @@ public struct ScannedDirectory {
       found.secret.map {
         ShippingFlaw(
           ShippingRules.privateFile, "has \(found.file.name), \($0), which every user on the node can read",
-          help: "move it out of the directory, and declare the secret among the fleet's `secrets`")
+          help: "move it out of the directory, and declare the secret among the fleet's `secrets`"
+            + payload.publicAdvice(for: [found]))
       }
     }
     if others.count < files.count {
       flaws.append(
         ShippingFlaw(
           ShippingRules.privateFile, "has .git, so the nodes get the repository's history",
-          help: "move it out of the directory, or use `source` instead of `payload`"))
+          help: "move it out of the directory, or use `source` instead of `payload`", severity: .warning))
     }
     if !closed.isEmpty {
       flaws.append(
         ShippingFlaw(
           ShippingRules.privateFile,
           "has files that only their owner can read here, but every user on the node: \(closed.abridged())",
-          help: "move secrets out of the directory, and run `chmod a+r` for the rest"))
+          help: "move secrets out of the directory, and run `chmod a+r` for the rest", severity: .warning))
     }
     return flaws
   }

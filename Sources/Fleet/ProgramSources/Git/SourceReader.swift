@@ -98,8 +98,9 @@ public final class SourceReader: Sendable {
   /// The files of a source; `nil` if there is an error in them.
   ///
   /// - Parameter isShipped: If not, they are the inputs of a build step, and may have secrets for its tests.
-  public func read(_ source: Sourced<String>, excluded: [String] = [], isShipped: Bool = true) -> SourceFiles?
-  {
+  public func read(
+    _ source: Sourced<String>, excluded: [String] = [], publicNames: [String] = [], isShipped: Bool = true
+  ) -> SourceFiles? {
     let subject = "source \(source.value)"
     guard let (tree, places) = checkout(for: subject, ShippingRules.missing, at: source.span) else {
       return nil
@@ -121,9 +122,18 @@ public final class SourceReader: Sendable {
       return nil
     case .success(let found):
       let files: OutgoingFiles = OutgoingFiles(
-        kind: .source(found), files: found.files, subject: subject, span: source.span)
+        kind: .source(found), files: found.files, publicNames: publicNames, subject: subject,
+        span: source.span)
       return !isShipped || admit(files, as: [path] + excluded) ? found : nil
     }
+  }
+
+  /// Notes files that a build has to search for stored secrets.
+  ///
+  /// - Parameter key: The same for the same files.
+  public func noteOutgoing(_ files: OutgoingFiles, as key: [String]) {
+    let key = key + [""] + files.publicNames
+    state.withLock { $0.outgoing[key] = $0.outgoing[key] ?? files }
   }
 
   /// Reports what the guards find, and returns whether that is nothing.
@@ -131,7 +141,7 @@ public final class SourceReader: Sendable {
   /// - Parameter key: The same for the same files.
   @discardableResult
   public func admit(_ files: OutgoingFiles, as key: [String]) -> Bool {
-    state.withLock { $0.outgoing[key] = $0.outgoing[key] ?? files }
+    noteOutgoing(files, as: key)
     let flaws: [ShippingFlaw] = files.flaws
     for flaw in flaws { add(flaw.finding(of: files.subject, at: files.span)) }
     return flaws.isEmpty

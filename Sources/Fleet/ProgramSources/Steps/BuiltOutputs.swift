@@ -218,7 +218,8 @@ public final class BuiltOutputs: Sendable {
         "\(step.subject) \(isOld ? "is older than its source" : "has not been built")",
         at: step.output.span, help: "run `\(imagegen: .build)`; `deploy` does that too")
     }
-    let key: String = ([placed.place, "\(status.inode)"] + step.excluded).joined(separator: "\0")
+    let key: String = ([placed.place, "\(status.inode)"] + step.excluded + [""] + step.publicNames).joined(
+      separator: "\0")
     // Under the lock: other nodes would only read the same meanwhile.
     let scan: Scan = scans.withLock { known in
       let scan: Scan =
@@ -260,7 +261,7 @@ public final class BuiltOutputs: Sendable {
   private func outgoing(_ content: Content, of step: BuildStep) -> OutgoingFiles {
     OutgoingFiles(
       kind: .output(isDirectory: content.directory != nil, places: sources.places),
-      files: content.files, subject: step.subject, span: step.output.span)
+      files: content.files, publicNames: step.publicNames, subject: step.subject, span: step.output.span)
   }
 
   private func finding(_ step: BuildStep, _ message: String, help: String) -> Diagnostic {

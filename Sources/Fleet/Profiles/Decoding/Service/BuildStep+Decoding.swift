@@ -15,6 +15,12 @@ extension BuildStep {
       directory: source.isDirectory
         ? source.path : String(source.path.dropLast(FileTree.name(of: source.path).count + 1)),
       inputs: source.shipped.digest)
+    publicNames = node.publicFileNames
     scope = Scope(source: source.path, isRepository: build[BuildKeys.inputs].value == .repository)
   }
+}
+
+extension YAMLNode {
+  /// The names in the `public` of a program, a file or a container.
+  var publicFileNames: [String] { self[ProgramKeys.publicFiles].map { WorkingFolder.trimmed($0.value) } }
 }

@@ -9,7 +9,8 @@ enum ContainerShape {
     ServiceKeys.service, ServiceKeys.container, ServiceKeys.description, ServiceKeys.documentation,
     ServiceKeys.unitName, ServiceKeys.parameters, ServiceKeys.packages, ServiceKeys.replaces,
     ServiceKeys.replacesPackages, ServiceKeys.command, ServiceKeys.requires, ServiceKeys.wants,
-    ServiceKeys.after, ServiceKeys.state, ServiceKeys.writes, ServiceKeys.hasData,
+    ServiceKeys.after, ServiceKeys.state, ServiceKeys.writes, ServiceKeys.hasData, ServiceKeys.safeToCopy,
+    ServiceKeys.mayLose,
     ServiceKeys.workingDirectory, ServiceKeys.credentials, ServiceKeys.environment, ServiceKeys.limits,
     ServiceKeys.validate, ServiceKeys.health, ServiceKeys.join, ServiceKeys.setup, ServiceKeys.tasks,
     ServiceKeys.posture, ServiceKeys.unit,
@@ -24,7 +25,7 @@ enum ContainerShape {
   .adding(
     [
       FileKeys.path, FileKeys.mode, FileKeys.toml, FileKeys.json, FileKeys.env, FileKeys.text,
-      FileKeys.source, FileKeys.build, FileKeys.exclude, FileKeys.fill,
+      FileKeys.source, FileKeys.build, FileKeys.exclude, FileKeys.publicFiles, FileKeys.fill,
     ], inEachOf: ServiceKeys.files)
 
   /// The help for keys that do not work beside `container`, by the last component of their path.

@@ -14,8 +14,8 @@ enum BuildKeys {
 
   static let inputs: DefaultedKey<Inputs> = .init(
     "inputs", type: Grammar.cases(),
-    summary: "Tracked files whose change makes the command run again: those of `source`, or all.",
-    default: "source", example: "repository")
+    summary: "Tracked files whose change makes the command run again: all, or only those of `source`.",
+    default: "repository", example: "source")
 
   static let sshAgent: DefaultedKey<Bool> = .init(
     "ssh-agent", type: Grammar.boolean,

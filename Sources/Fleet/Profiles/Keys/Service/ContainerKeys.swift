@@ -3,7 +3,7 @@ internal import FleetModel
 /// The keys of a service's `container`.
 enum ContainerKeys {
   static let variants: [ObjectSchema] = [
-    ObjectSchema(title, keys: [build, dockerfile, exclude] + sharedKeys),
+    ObjectSchema(title, keys: [build, dockerfile, exclude, publicFiles] + sharedKeys),
     ObjectSchema(title, keys: [from] + sharedKeys),
     ObjectSchema(title, keys: [archive] + sharedKeys),
   ]
@@ -29,6 +29,8 @@ enum ContainerKeys {
     "exclude", of: Grammar.innerPath,
     summary: "Files and directories that the build does not see, and for which it does not run again.",
     example: "[docs]")
+
+  static let publicFiles: ListKey<String> = ProgramKeys.publicFiles
 
   static let from: Key<String> = .init(
     "from", type: imageReference, isRequired: true,

@@ -4,7 +4,7 @@ internal import FleetModel
 /// The keys of an executable in a service's `program`.
 enum ProgramKeys {
   static let schema: ObjectSchema = .init(
-    "a program", keys: [nix, source, build, exclude, payload, sha256, path, executable])
+    "a program", keys: [nix, source, build, exclude, publicFiles, payload, sha256, path, executable])
 
   static let nix: Key<Program.FlakeAttribute> = .init(
     "nix", type: Grammar.flakeAttribute.parsed(by: parseFlakeAttribute),
@@ -32,6 +32,14 @@ enum ProgramKeys {
     "exclude", of: Grammar.innerPath,
     summary: "Files and directories of the source, or of the output of `build`, that nodes do not get.",
     effect: .outputs([.bundle, .nixos]), example: "[tests, docs]")
+
+  static let publicFiles: ListKey<String> = .init(
+    "public", of: Grammar.innerPath,
+    summary: """
+      Files of the source, output or payload that everyone may read, although they look like a private key or a .env \
+      file, or contain the value of a secret.
+      """,
+    effect: .fact, example: "[tests/key.pem]")
 
   static let payload: Key<String> = .init(
     "payload", type: Grammar.relativePath,
