@@ -58,13 +58,17 @@ extension Rule {
     instead: custom(
       "format: btrfs, subvolumes: {/root: {mount: /}, /swap: {mount: /swap, swap-files: {file: 4GiB}}}"))
 
-  static let plainSwap = Rule(
-    "DK028", "plain-swap", .warning,
-    finds: "Plain swap space beside encrypted ZFS.",
-    why: "The kernel writes memory to it, keys and passwords among it.",
+  static let plainSpace = Rule(
+    "DK028", "plain-swap", stopsOnlyReleases: true,
+    finds:
+      "An additional disk or swap space that a node's `encryption` leaves out, and that is not declared plain.",
+    why: """
+      Whoever gets the disk can read it, and the kernel writes keys and passwords to swap space. To keep it plain, as a \
+      node that is installed already needs, write `encrypt: false`.
+      """,
     example:
       "disk: {layout: zfs, encryption: {secret: disk, type: zfs}, swap: 8GiB, volumes: {root: shared}}",
     instead:
-      "disk: {layout: zfs, encryption: {secret: disk, type: zfs}, swap: {size: 8GiB, encrypt: true}, volumes: {root: shared}}",
-    ignoreWhen: "No secret is ever in the machine's memory.")
+      "disk: {layout: zfs, encryption: {secret: disk, type: zfs}, swap: {size: 8GiB, encrypt: true}, volumes: {root: shared}}"
+  )
 }

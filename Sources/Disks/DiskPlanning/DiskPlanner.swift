@@ -14,6 +14,7 @@ public enum DiskPlanner {
       checkVolumes(request, &report)
       checkWholeDisks(request, &report)
     }
+    report.merge(PlainSpaceCheck(request: request).report)
     checkPassphrases(request, &report)
     checkUnlocking(request, &report)
     checkBoot(request, &report)
@@ -136,10 +137,13 @@ struct Layout {
     } else if request.layout.value == .btrfs {
       addBtrfs()
     } else {
-      addPartitions(of: request.volumes, to: 0, isSealed: true)
+      addPartitions(of: request.volumes, to: 0, passphrase: request.luksPassphrase)
     }
     for (index, disk) in request.separateDisks.enumerated() {
-      addPartitions(of: disk.volumes, to: legs.count + index, isSealed: false)
+      // These volumes are partitions, so they get LUKS even where ZFS encrypts the layout.
+      var passphrase = disk.isEncrypted?.value == true ? request.encryption : nil
+      passphrase?.cipher.value = .luks
+      addPartitions(of: disk.volumes, to: legs.count + index, passphrase: passphrase)
     }
     let rest = tables.dropFirst().map(\.disk).sorted { $0.name.value < $1.name.value }
     return DiskPlan(
@@ -231,20 +235,27 @@ struct Layout {
     }
   }
 
-  /// - Parameter isSealed: whether the layout's passphrase encrypts them.
-  private mutating func addPartitions(of volumes: [DiskRequest.Volume], to index: Int, isSealed: Bool) {
-    let isEncrypted = isSealed && request.luksPassphrase != nil
+  /// Adds a partition for each volume, inside LUKS if there is a passphrase.
+  private mutating func addPartitions(
+    of volumes: [DiskRequest.Volume], to index: Int, passphrase: DiskRequest.Encryption?
+  ) {
     for volume in DiskRequest.inOrder(volumes) {
       let system = DiskPlan.Content.fileSystem(volume.fileSystem)
       add(
-        volume.name.value.description, isEncrypted ? .luks : .linux, volume.size,
-        isEncrypted ? sealed(system, "crypt-\(volume.name.value)") : system, to: index)
+        volume.name.value.description, passphrase == nil ? .linux : .luks, volume.size,
+        sealed(system, "crypt-\(volume.name.value)", with: passphrase), to: index)
     }
   }
 
-  /// Something inside LUKS, where there is a passphrase for it.
+  /// Something inside LUKS, where the layout has a passphrase for it.
   private func sealed(_ content: DiskPlan.Content?, _ name: String) -> DiskPlan.Content? {
-    guard let passphrase = request.luksPassphrase else { return content }
+    sealed(content, name, with: request.luksPassphrase)
+  }
+
+  private func sealed(_ content: DiskPlan.Content?, _ name: String, with passphrase: DiskRequest.Encryption?)
+    -> DiskPlan.Content?
+  {
+    guard let passphrase else { return content }
     return .encrypted(
       DiskContent.LUKS(
         name: Sourced(name, passphrase.secret.origin), passphrase: passphrase,

@@ -8,7 +8,7 @@ public enum DiskRules {
     .unknownFormat, .bootTooSmall, .deviceNotByID, .unusableSize, .hyphenInVolumeName,
     .longPartitionName, .unusedSetting, .wrongDiskCount, .diskTwice, .stateTooLarge, .unusablePassphrase,
     .impossibleHibernation, .reservedName, .wrongSizeWord, .fileSystemTooSmall, .unknownMountOption,
-    .severalContents, .unknownContainer, .unbootable, .unreadableKey, .unmountedSwapFile, .plainSwap,
+    .severalContents, .unknownContainer, .unbootable, .unreadableKey, .unmountedSwapFile, .plainSpace,
     .unusableSystemMount, .unkeepableDisk, .deviceTwice, .deviceOutsidePlan, .unusableKeyFile,
   ]
 }

@@ -181,12 +181,6 @@ extension DiskPlanner {
   /// Swap space, and what hibernation asks of it.
   static func checkSwap(_ request: DiskRequest, _ report: inout Report) {
     guard let swap = request.swap else { return }
-    if request.encryption?.cipher.value == .zfs, !swap.isEncrypted.value {
-      report.add(
-        Diagnostic(
-          .plainSwap, "swap stays plain: ZFS encrypts only its own datasets", at: swap.size.span,
-          help: "set `swap: {size: \(swap.size.value), encrypt: true}`"))
-    }
     let unit = request.hasVolumeGroup ? Geometry.extent : Geometry.alignment * Geometry.sector
     checkSize(swap.size.map(DiskRequest.Volume.Size.bytes), of: "swap", unit: unit, &report)
     guard swap.hibernates.value else { return }

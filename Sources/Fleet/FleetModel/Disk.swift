@@ -137,6 +137,8 @@ public struct DiskRequest: Sendable {
     public var partitions: [DiskComposition.Partition] = []
     /// What it holds without a partition table.
     public var content: DiskContent?
+    /// Whether its volumes are encrypted with the layout's passphrase; `nil` if the profile does not say.
+    public var isEncrypted: Sourced<Bool>?
     /// Set where an installation formats it only while it is blank.
     public var keep: Origin?
     /// Whether the profile has no `device`. That is then a link which only the installer of Debian has.
@@ -289,6 +291,8 @@ public struct DiskRequest: Sendable {
   public var label: Sourced<String>?
   /// File systems in memory, in order of mount point.
   public var inMemory: [MemorySystem] = []
+  /// The directories in memory whose loss the profile accepts.
+  public var disposablePaths: [Sourced<TargetPath>] = []
   /// How encrypted disks are opened when the machine starts; `nil` for the console alone.
   public var unlocking: Unlocking?
   /// The first disk's partitions in `layout: custom`.

@@ -41,6 +41,7 @@ struct DiskDecoder {
     request.memory = settings[NodeKeys.machine]?[MachineKeys.memory]
     request.label = disk[DiskKeys.label]
     request.inMemory = decodeMemoryFileSystems(of: disk)
+    request.disposablePaths = disk[DiskKeys.mayLose]
     request.unlocking = disk[DiskKeys.unlock].map { unlock in
       DiskRequest.Unlocking(ways: unlock[UnlockKeys.ways], port: unlock[UnlockKeys.port])
     }
@@ -118,6 +119,7 @@ struct DiskDecoder {
     disk.partitions = decodePartitions(from: node[AdditionalDiskKeys.partitions])
     disk.isNamedBySerial = !node.contains(AdditionalDiskKeys.device)
     disk.content = decodeContent(of: node, named: name.map(\.description))
+    disk.isEncrypted = node[AdditionalDiskKeys.encrypt]
     let keep = node[AdditionalDiskKeys.keep]
     disk.keep = keep.value ? keep.origin : nil
     return disk

@@ -3,7 +3,8 @@ internal import FleetModel
 /// The keys of a disk in `disk.disks`.
 enum AdditionalDiskKeys {
   static let schema: ObjectSchema = .init(
-    "a further disk", keys: [device, serial, size, volumes, keep, label, partitions] + DiskContentKeys.all)
+    "a further disk",
+    keys: [device, serial, size, volumes, encrypt, keep, label, partitions] + DiskContentKeys.all)
 
   static let device: Key<TargetPath> = .init(
     "device", type: Grammar.device.parsed(by: TargetPath.init), isRequired: true, unless: ["serial"],
@@ -20,6 +21,14 @@ enum AdditionalDiskKeys {
     "volumes", type: VolumeKeys.byName,
     summary: "The disk's own volumes, by name. Without any, the disk is part of the layout.",
     example: "{backup: rest}")
+
+  static let encrypt: Key<Bool> = .init(
+    "encrypt", type: Grammar.boolean,
+    summary: """
+      Whether the passphrase of `encryption` also protects this disk's volumes. Beside `encryption`, a disk with \
+      volumes or a format of its own must say so.
+      """,
+    example: "true")
 
   static let keep: DefaultedKey<Bool> = .init(
     "keep", type: Grammar.boolean,

@@ -6,7 +6,7 @@ enum DiskKeys {
     "a disk",
     keys: [
       layout, device, serial, size, firmware, boot, generations, generationSize, group, raid, encryption,
-      unlock, swap, tmpfs, disks, volumes, label, partitions, arrays, groups, pools,
+      unlock, swap, tmpfs, mayLose, disks, volumes, label, partitions, arrays, groups, pools,
     ])
 
   static let layout: Key<DiskRequest.Layout> = .init(
@@ -66,7 +66,7 @@ enum DiskKeys {
   static let encryption: Field = .init(
     "encryption", type: .object(EncryptionKeys.schema),
     summary:
-      "Encrypts everything but the boot partition. Additional disks with volumes of their own stay plain.",
+      "Encrypts everything but the boot partition. An additional disk with volumes of its own needs `encrypt`.",
     example: "{secret: disk-passphrase}")
 
   static let unlock: Field = .init(
@@ -84,6 +84,12 @@ enum DiskKeys {
     type: .map(key: Grammar.mountPoint, value: .either(.scalar(Grammar.space), .object(TmpfsKeys.schema))),
     summary: "File systems in memory, by mount point. `/` among them starts empty at every boot.",
     example: "{/tmp: 2GiB}")
+
+  static let mayLose: ListKey<TargetPath> = .init(
+    "may-lose", of: Grammar.directoryPath,
+    summary:
+      "Directories in memory that the node may lose at each start, or that a module from a flake input keeps.",
+    effect: .fact, example: "[/var/lib/imagegen]")
 
   static let disks: Field = .init(
     "disks", type: .map(key: Grammar.name, value: .object(AdditionalDiskKeys.schema)),

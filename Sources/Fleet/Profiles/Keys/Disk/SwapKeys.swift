@@ -14,7 +14,11 @@ enum SwapKeys {
 
   static let encrypt: DefaultedKey<Bool> = .init(
     "encrypt", type: Grammar.boolean,
-    summary: "Whether to encrypt it with a random key that is discarded at power-off.", default: "false",
+    summary: """
+      Whether to encrypt it with a random key that is discarded at power-off. Swap space that a node's `encryption` \
+      leaves out must say so.
+      """,
+    default: "false",
     origin: "swap.encrypt", example: "true")
 
   static let priority: Key<Int> = .init(
