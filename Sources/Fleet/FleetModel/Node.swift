@@ -41,6 +41,8 @@ public struct Node: Sendable {
   public var hosts: [HostsEntry]
   /// Addresses of the fleet's nodes in those of its networks that have no block.
   public var neighbours: [IPAddress] = []
+  /// For each of those networks, another node that may be in it and has no known address there.
+  public var unknownNeighbours: [UnknownNeighbour] = []
   /// Groups, in order of name, that this node is a member of or joins.
   public var memberships: [Membership]
   /// How operators reach it.

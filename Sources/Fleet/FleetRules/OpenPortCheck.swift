@@ -4,28 +4,24 @@ internal import FleetModel
 /// Finds ports whose `from` excludes clients although nothing keeps clients out.
 enum OpenPortCheck {
   static let containerRule: Rule = .init(
-    "FL112", "container-port-open", .warning,
+    "FL112", "container-port-open", stopsOnlyReleases: true,
     finds: "A container's port that is not for clients, on a node without a firewall.",
-    why:
-      "The container shares the host's network, and most images listen on all addresses, so anyone can connect.",
+    why: """
+      The container shares the host's network, and most images listen on all addresses, so anyone can connect. If it \
+      listens only where it should, or a firewall of your own closes the port, write `firewall: false`.
+      """,
     example: "ports: {sql: {tcp: 5432, from: [local]}}  # beside `container`, without `firewall: true`",
-    instead: "firewall: true  # for the node",
-    ignoreWhen:
-      "The container listens only where it should, or a firewall of your own closes the port. Say so with `firewall: false`."
-  )
+    instead: "firewall: true  # for the node")
   static let rule: Rule = .init(
-    "FL114", "port-not-restricted", .warning,
+    "FL114", "port-not-restricted", stopsOnlyReleases: true,
     finds: "A port that is not for clients, which neither a firewall nor a loopback address restricts.",
     why: """
       `from` alone closes nothing, so anyone who reaches the node can connect. Without a firewall, only a port with \
-      `from: [local]` is restricted, and only if `{listen: …}` or `socket: true` binds it.
+      `from: [local]` is restricted, and only if `{listen: …}` or `socket: true` binds it. If the program listens only where \
+      it should, or a firewall of your own closes the port, write `firewall: false`.
       """,
     example: "ports: {sql: {tcp: 5432, from: [peers]}}  # on Debian, without `firewall: true`",
-    instead: "firewall: true  # for the node",
-    ignoreWhen: """
-      The program listens only where it should, or a firewall of your own closes the port. Say so with \
-      `firewall: false`.
-      """)
+    instead: "firewall: true  # for the node")
 
   static func report(on node: Node) -> Report {
     var report = Report()

@@ -33,7 +33,6 @@ struct PortReach {
   var enforcer: String {
     switch enforcement {
     case .loopback: "loopback address"
-    case .firewall where includesEveryone && !port.isForClients: "nothing: the firewall cannot identify peers"
     case .firewall: "firewall"
     case .unenforced: "nothing: no firewall"
     }

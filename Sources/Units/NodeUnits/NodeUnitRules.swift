@@ -83,19 +83,17 @@ public enum NodeUnitRules {
     example: "program: {app: {path: /var/lib/app/server}}\nstate: {data: 1GiB}",
     instead: "program: {app: {path: /var/lib/app/server}}\nstate: {data: 1GiB}\nuser: app")
 
-  static let openToAll = Rule(
-    "NX013", "peer-port-open-to-all", .warning,
-    finds: """
-      A port restricted to peers, in a network without an address block and without addresses for the other \
-      nodes.
-      """,
-    why: "The firewall cannot tell peers from other hosts there, so it lets everyone in.",
-    example: "networks: {public: {}}", instead: "networks: {public: {cidr: 203.0.113.0/24}}",
-    ignoreWhen: "The service authenticates its peers and may be reachable by anyone.")
+  static let unknownPeer = Rule(
+    "NX013", "peer-port-open-to-all", stopsOnlyReleases: true,
+    finds: "A port for `peers` in a network without a `cidr`, in which another node has no known address.",
+    why: "The firewall could admit that node only by admitting everyone.",
+    example: "networks: {public: {}}  # and a node with `addresses: {public: dhcp}`",
+    instead: "networks: {public: {cidr: 203.0.113.0/24}}")
 
   /// All of them, in order of code.
   public static let all: [Rule] = [
-    openToAll, stateOnMountPoint, unwritableValue, oneshotRestart, transientWriter, hiddenFile, enclosedFile,
+    unknownPeer, stateOnMountPoint, unwritableValue, oneshotRestart, transientWriter, hiddenFile,
+    enclosedFile,
     misplacedExec, shellInContainer, programInState,
   ]
 }

@@ -9,7 +9,7 @@ public import FleetModel
 public struct PortAccess {
   /// Ports that everyone may reach at all addresses.
   public private(set) var open: [Port.TransportProtocol: [Sourced<PortRange>]] = [:]
-  /// Ports that nobody can be told from others for.
+  /// The errors about peers that the firewall cannot identify.
   public private(set) var report = Report()
   private let node: Node
   private var rules = Rules()
@@ -103,19 +103,16 @@ public struct PortAccess {
   public var origin: Origin? { rules.origin }
 
   private mutating func addPeers(_ port: Port) {
-    guard !automatic(of: port).isEmpty || !addresses(of: port).isEmpty else {
-      report.add(
-        Diagnostic(
-          NodeUnitRules.openToAll,
-          "the firewall cannot identify peers of \(port.name.value), so it admits everyone: \(node.name.value) has no address",
-          at: port.number.span, help: "add `addresses` to the node", node: node.name.value.description))
-      open[port.transport, default: []].append(Sourced(port.range, port.number.origin))
-      return
+    if let unknown = node.unknownNeighbours.first(where: {
+      port.network == nil || $0.network == port.network?.value
+    }) {
+      report.add(finding(about: unknown, of: port))
     }
     for item in automatic(of: port) {
-      let block = item.network.block?.value
-      if block == nil { report.add(openToAll(port, in: item.network)) }
-      rules.add(port, from: block.map(Source.block), width: item.method.value.width(in: item.network))
+      let width = item.method.value.width(in: item.network)
+      let sources =
+        item.network.block.map { [Source.block($0.value)] } ?? knownPeers(width: width).map(Source.address)
+      for source in sources { rules.add(port, from: source, width: width) }
     }
     for address in addresses(of: port) {
       // The hosts of an unmanaged network are admitted only at the address that `unmanagedAddressGuards` protects.
@@ -126,15 +123,7 @@ public struct PortAccess {
         }
         continue
       }
-      let peers = (node.hosts.map(\.address.value) + node.neighbours).filter { peer in
-        peer != address.address.value && peer.width == address.address.value.width
-          && !node.allAddresses.contains { $0.network.block?.value.contains(peer) ?? false }
-      }
-      if peers.isEmpty {
-        report.add(openToAll(port, in: address.network))
-        rules.add(port, of: address.address.value, to: destination)
-      }
-      for peer in peers {
+      for peer in knownPeers(width: address.address.value.width) {
         rules.add(port, from: .address(peer), of: address.address.value, to: destination)
       }
     }
@@ -154,14 +143,30 @@ public struct PortAccess {
     if isAtAnyAddress { rules.add(port, from: source, width: width) }
   }
 
-  private func openToAll(_ port: Port, in network: Network) -> Diagnostic {
-    Diagnostic(
-      NodeUnitRules.openToAll,
-      "the firewall cannot identify peers of \(port.name.value) in \(network.name.value), so it admits everyone",
+  /// Returns the addresses of the other nodes in the networks without a block, for one address family.
+  private func knownPeers(width: Int) -> [IPAddress] {
+    let blocks = (node.allAddresses.map(\.network) + node.links.flatMap(\.automatic).map(\.network))
+      .compactMap(\.block)
+    return (node.hosts.map(\.address.value) + node.neighbours).filter { peer in
+      peer.width == width && !node.allAddresses.contains { $0.address.value == peer }
+        && !blocks.contains { $0.value.contains(peer) }
+    }
+  }
+
+  private func finding(about neighbour: UnknownNeighbour, of port: Port) -> Diagnostic {
+    let ownName = node.name.value
+    let cause = neighbour.network.map { "it has no fixed address in \($0)" } ?? "\(ownName) is in no network"
+    let remedy =
+      neighbour.network.map {
+        "give \(neighbour.node) its address in `addresses`, or give \($0) a `cidr` if all hosts there are yours"
+      } ?? "give both nodes `addresses` in one network"
+    return Diagnostic(
+      NodeUnitRules.unknownPeer,
+      "the firewall cannot admit \(neighbour.node) as a peer of \(port.name.value), because \(cause)",
       at: port.number.span,
-      help:
-        "write addresses or prefixes in `from`, or add a `cidr` to the network if all its hosts are yours",
-      node: node.name.value.description)
+      help: remedy
+        + "; or replace `peers` in `from` with addresses or prefixes, or with `clients` to admit everyone",
+      node: ownName.description)
   }
 
   /// The networks that a port is reached in, at addresses that something else gives.

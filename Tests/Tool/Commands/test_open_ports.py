@@ -21,21 +21,25 @@ ports: {{http: {{tcp: 8000, {port}}}}}
         page = (self.path / "out" / node / "report/index.html").read_text()
         return re.findall("<td[^>]*>(.*?)</td>", re.search(f"(?s)tcp/{port}.*?</tr>", page)[0])[-2:]
 
-    def test_the_warning_and_the_report_follow_what_is_enforced(self):
-        for port, argument, node, warnings, reach in (
-                ("from: [local]", "{port: http}", "", 1, OPEN),
-                ("from: [peers]", "{listen: http}", "", 1, OPEN),
-                ("", "{listen: http}", "", 1, OPEN),
-                ("from: [peers, clients]", "{port: http}", "", 0, OPEN),
-                ("from: [local]", "{listen: http}", "", 0, LOOPBACK),
-                ("from: [local], socket: true", "serve", "", 0, LOOPBACK),
-                ("from: [local]", "{port: http}", "firewall: false", 0, OPEN),
-                ("from: [local]", "{port: http}", "firewall: true", 0, ["this node", "firewall"]),
-                ("from: [peers]", "{port: http}", "firewall: true", 0, ["10.10.0.0/24", "firewall"])):
+    def test_a_private_port_that_nothing_closes_is_refused(self):
+        self.write_node("services: [web]")
+        for port, argument in ("from: [local]", "{port: http}"), ("from: [peers]", "{listen: http}"), ("", "{listen: http}"):
+            with self.subTest(port=port, argument=argument):
+                self.write_service(port, argument)
+                self.assertIn("error[FL114]", self.type("imagegen build shop/n1", 1))
+
+    def test_the_report_follows_what_is_enforced(self):
+        for port, argument, node, reach in (
+                ("from: [peers, clients]", "{port: http}", "", OPEN),
+                ("from: [local]", "{listen: http}", "", LOOPBACK),
+                ("from: [local], socket: true", "serve", "", LOOPBACK),
+                ("from: [local]", "{port: http}", "firewall: false", OPEN),
+                ("from: [local]", "{port: http}", "firewall: true", ["this node", "firewall"]),
+                ("from: [peers]", "{port: http}", "firewall: true", ["10.10.0.0/24", "firewall"])):
             with self.subTest(port=port, argument=argument, node=node):
                 self.write_service(port, argument)
                 self.write_node("services: [web]\n" + node)
-                self.assertEqual((len(self.findings("FL114")), self.reach()), (warnings, reach))
+                self.assertEqual((self.findings("FL114"), self.reach()), ([], reach))
                 self.assertIn(f"{int(reach[0] != 'this node')} of them open", self.type("cat out/shop/n1/report/index.html"))
 
     def test_an_address_that_only_a_probe_gets_binds_nothing(self):
@@ -43,17 +47,18 @@ ports: {{http: {{tcp: 8000, {port}}}}}
         self.write_node("services: [web]")
         self.assertEqual(len(self.findings("FL114")), 1)
 
-    def test_a_firewall_that_cannot_identify_peers_admits_everyone(self):
+    def test_a_node_without_peers_admits_nobody_to_their_port(self):
         self.write_service("from: [peers]")
         self.write("node", "n1", "services: [web]\nfirewall: true")
-        self.assertEqual(self.reach(), ["everyone", "nothing: the firewall cannot identify peers"])
+        self.assertEqual(self.reach(), ["this node", "firewall"])
 
     def test_both_fixes_for_peers_in_a_network_without_a_cidr_restrict_the_port(self):
         self.edit("fleet.yaml", "{cidr: 10.10.0.0/24}", "{}")
         self.write("node", "n1", "addresses: {lan: dhcp}\nservices: [web]\nfirewall: true")
+        self.write("node", "n2", "addresses: {lan: dhcp}")
         self.write_service("from: [peers]")
-        (warning,) = self.findings("NX013")
-        self.assertRegex(warning["help"], "prefixes in `from`, or add a `cidr`")
+        (error,) = self.findings("NX013")
+        self.assertRegex(error["help"], "give lan a `cidr`.* addresses or prefixes")
 
         self.write_service("from: [192.0.2.0/24]")
         self.assertEqual((self.findings("NX013"), self.reach()), ([], ["192.0.2.0/24", "firewall"]))

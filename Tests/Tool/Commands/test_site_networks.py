@@ -141,7 +141,7 @@ class UnmanagedNetworks(SiteCase):
         self.write_service("web: {tcp: 8080, network: mesh, from: [clients]}")
         self.assertIn("everyone through mesh", self.output("a/report/index.html"))
         self.edit("fleet.yaml", "firewall: true, ", "")
-        self.assertIn("FL114", [warning["code"] for warning in self.findings("warning")])
+        self.assertIn("FL114", [error["code"] for error in self.findings()])
 
 
 class UnmanagedNetworksOnNixOS(SiteCase):

@@ -71,10 +71,36 @@ struct PeerResolution {
   ///
   /// Only the roster says who is in such a network. A large fleet gets none, and has to rely on the hosts file.
   func resolveNeighbours(of node: Node) -> [IPAddress] {
-    let networks = Set(node.addresses.filter { $0.network.block == nil }.map(\.network.name.value))
+    let networks = Set(Self.networksWithoutBlock(of: node))
     guard !networks.isEmpty, context.fleet.roster.count <= Self.fullMeshLimit else { return [] }
     return context.fleet.roster.flatMap(\.addresses).filter { networks.contains($0.network) && !$0.isFurther }
       .map(\.address.value)
+  }
+
+  /// Returns, for each network without a `cidr`, the first node that `from: [peers]` should admit and whose address no profile has.
+  ///
+  /// A node without any address may be in every network.
+  func resolveUnknownNeighbours(of node: Node) -> [UnknownNeighbour] {
+    let admitsPeers = node.services.flatMap(\.ports).contains { $0.scopes.contains { $0.value == .peers } }
+    guard admitsPeers else { return [] }
+    let others = context.fleet.roster.lazy.filter { $0.name.value != node.name.value }
+    guard !entry.addresses.isEmpty || !entry.automatic.isEmpty else {
+      return others.prefix(1).map { UnknownNeighbour(node: $0.name.value, network: nil) }
+    }
+    return Set(Self.networksWithoutBlock(of: node)).sorted().compactMap { network in
+      let unknown = others.first { other in
+        let mayBeMember =
+          other.automatic.contains { $0.network == network }
+          || other.addresses.isEmpty && other.automatic.isEmpty
+        return mayBeMember && !other.addresses.contains { $0.network == network }
+      }
+      return unknown.map { UnknownNeighbour(node: $0.name.value, network: network) }
+    }
+  }
+
+  private static func networksWithoutBlock(of node: Node) -> [Name] {
+    let networks = node.addresses.map(\.network) + node.links.flatMap(\.automatic).map(\.network)
+    return networks.filter { $0.block == nil }.map(\.name.value)
   }
 
   /// The network to which the node's name leads unless a service needs another, so that no probe waits for a tunnel.

@@ -28,8 +28,6 @@ extension Evaluation {
     if let networks = admittedNetworks(for: port, on: peer) { return !networks.isEmpty }
     if entry.addresses.contains(where: { port.hasSource(containing: $0.address.value) }) { return true }
     guard scopes.contains(.peers) else { return false }
-    // A firewall admits the networks of its node, or everyone if the node has none.
-    let hasNetworks = !peer.addresses.isEmpty || !peer.automatic.isEmpty
-    return !hasNetworks || commonNetwork(with: peer, wanted: port.network?.value) != nil
+    return commonNetwork(with: peer, wanted: port.network?.value) != nil
   }
 }
