@@ -20,6 +20,11 @@ struct ExceptionApplication {
     for exception in additions.filter({ !grantsCapabilities($0) }) + additions.filter(grantsCapabilities) {
       for item in exception.items where !item.value.isInverted { add(item, by: exception) }
     }
+    if preset.protectsSystem, lines.isRoot || lines.settings.ambientCapabilities.contains("CAP_DAC_OVERRIDE")
+    {
+      let replaced = exceptions.filter { $0.operation == .replace }.map(\.directive.value)
+      RootConfinement.confine(&lines, sparing: Set(replaced))
+    }
     for exception in exceptions where !exception.replacesValue {
       for item in exception.items where exception.operation == .remove || item.value.isInverted {
         // To add a denial is to remove the item.

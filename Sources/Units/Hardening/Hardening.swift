@@ -31,7 +31,9 @@ public enum Hardening {
     let preset = resolve(sandbox.preset, &report)
     checkAccount(identity, preset, sandbox.preset, &report)
     let port = ports.first { $0.number.value.isPrivileged && $0.socket == nil }?.number
-    guard port != nil || !sandbox.exceptions.isEmpty else { return Checked(preset.directives, report) }
+    guard port != nil || !sandbox.exceptions.isEmpty || identity.isRoot else {
+      return Checked(preset.directives, report)
+    }
     var lines = SandboxLines(preset.directives, isRoot: identity.isRoot)
     if let port { lines.grant(.bindService, origin: port.origin) }
     let exceptions = ExceptionSyntax.validExceptions(in: sandbox, reportingTo: &report)

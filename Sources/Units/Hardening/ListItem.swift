@@ -24,8 +24,12 @@ struct ListItem: Hashable, CustomStringConvertible {
     (items.first?.isInverted == true ? "~" : "") + items.map(\.text).joined(separator: " ")
   }
 
-  /// Returns whether this item names the other one. `/dev/kvm` names the device rule `/dev/kvm rw`.
+  /// Returns whether this item names the other one.
+  ///
+  /// `/dev/kvm` names the device rule `/dev/kvm rw`, and `/run/a` names `-/run/a` and `/run/a:ro`.
   func matches(_ other: ListItem) -> Bool {
-    isInverted == other.isInverted && (text == other.text || other.text.hasPrefix(text + " "))
+    let isSamePath = text.hasPrefix("/") && (other.text == "-" + text || other.text == text + ":ro")
+    return isInverted == other.isInverted
+      && (text == other.text || other.text.hasPrefix(text + " ") || isSamePath)
   }
 }

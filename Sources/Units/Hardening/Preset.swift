@@ -38,6 +38,9 @@ public struct Preset: Sendable {
   /// The settings as lines of a unit, in order of their keys.
   let directives: [UnitFile.Directive]
 
+  /// Whether it keeps a service from writing to the host's files.
+  public var protectsSystem: Bool { settings.contains { $0.directive == "ProtectSystem" } }
+
   private init(
     _ name: String, _ summary: String, needsRoot: Bool = false, settings: [Setting],
     because reasons: KeyValuePairs<String, [String]> = [:]

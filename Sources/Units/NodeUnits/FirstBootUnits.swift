@@ -193,8 +193,19 @@ struct FirstBootUnits {
     }
     lines.add("TimeoutStartSec", seconds(timeout.milliseconds), timeout.origin)
     more(&lines)
-    lines.add(Hardening.directives(of: Hardening.firstBootPreset))
+    let preset = Hardening.firstBootPreset
+    lines.add(asksSystemd ? Hardening.directives(of: preset) : RootConfinement.directives(of: preset))
     return lines
+  }
+
+  /// Whether a health check of the node is a command that needs systemd or the system bus. The steps run these checks.
+  private var asksSystemd: Bool {
+    let busPrograms: Set = ["busctl", "dbus-send", "networkctl", "resolvectl", "systemctl", "timedatectl"]
+    return plan.node.services.flatMap { [$0.health.live, $0.health.ready] }.contains { probe in
+      guard case .command(let words)? = probe?.kind, let program = words.first?.value else { return false }
+      return busPrograms.contains(String(program.split(separator: "/").last ?? ""))
+        || words.contains { $0.value.contains("systemctl is-active") }
+    }
   }
 
   private func seconds(_ milliseconds: Int) -> String { "\((milliseconds + 999) / 1000)s" }

@@ -114,7 +114,7 @@ struct HealthWaitUnit {
       lines.add("RestartSec", Self.retryDelay.description, origin)
     }
     lines.add("TimeoutStartSec", "\(timeoutSeconds + Self.graceSeconds)s", awaited.start.timeout.origin)
-    if !runsCommand { lines.add(Hardening.directives(of: Hardening.firstBootPreset)) }
+    if !runsCommand { lines.add(RootConfinement.directives(of: Hardening.firstBootPreset)) }
     return lines
   }
 

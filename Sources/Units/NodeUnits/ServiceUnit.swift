@@ -300,8 +300,8 @@ struct ServiceUnit {
       lines.add("DynamicUser", "yes", origin)
       if let name = service.dynamicUser { lines.add("User", name.description, origin) }
     case .account(let account):
+      // Without `Group=`, an account that exists keeps its primary group.
       lines.add("User", account.value.description, account.origin)
-      lines.add("Group", account.value.description, account.origin)
     }
   }
 

@@ -43,6 +43,7 @@ public struct ProfileChange: Sendable {
       lift(restriction)
       if restriction == .devicePolicy { lift(.deviceList) }
     case .adding(let item, let directive): add(item, to: directive)
+    case .removing(let item, let directive): remove(item, from: directive)
     case .droppingException(let key):
       service.sandbox.exceptions.removeAll { $0.key == key }
       changesSandbox = true
@@ -100,6 +101,22 @@ public struct ProfileChange: Sendable {
     let isFromProfile = exceptions[index].directive.origin != Self.origin
     exceptions[index].reason.value +=
       isFromProfile ? "; " + Self.reason(for: item, in: directive) : " and " + item
+  }
+
+  /// Takes an item out of a list, by adding it to `DIRECTIVE-`.
+  private mutating func remove(_ item: String, from directive: String) {
+    changesSandbox = true
+    let exceptions = service.sandbox.exceptions
+    guard
+      let index = exceptions.firstIndex(where: { $0.directive.value == directive && $0.operation == .remove })
+    else {
+      var exception = Self.makeException(for: directive, value: item, reason: "needs \(item)")
+      exception.operation = .remove
+      return service.sandbox.exceptions.append(exception)
+    }
+    guard !exceptions[index].itemTexts.contains(item) else { return }
+    service.sandbox.exceptions[index].values.append(Sourced(item, Self.origin))
+    service.sandbox.exceptions[index].reason.value += " and " + item
   }
 
   private mutating func requireStaticUser() {

@@ -8,6 +8,8 @@ public enum Relaxation: Hashable, Sendable {
   case lifting(Restriction)
   /// Allows one more item in a directive that is a list.
   case adding(String, to: String)
+  /// Takes one item out of a directive that is a list.
+  case removing(String, from: String)
   /// Drops the exception with this key, by which the profile has tightened its preset.
   case droppingException(String)
   /// Runs the service as a static user.

@@ -46,10 +46,15 @@ extension ServiceSandbox {
     let exceptions = lifted.filter { !needsUser($0) }.map(Relaxation.lifting)
     let account = hasDynamicUser ? service.dynamicUser.map(Relaxation.user) : nil
     let capabilities = Self.capabilityCandidates.filter { !effective.grants(capability: $0) }
+    // Root gets these restrictions, and so does a service with the capability CAP_DAC_OVERRIDE.
+    let confinement = RootConfinement.restrictions.map { Relaxation.removing($0.path, from: $0.directive) }
+    let isConfined = unit.values("ReadOnlyPaths", in: "Service").contains("/run") || service.identity.isRoot
     return [
-      (lacksHome ? [.home] : []) + reversalsOfOwnExceptions + exceptions + listAdditions,
+      (lacksHome ? [.home] : []) + reversalsOfOwnExceptions + exceptions + listAdditions
+        + (isConfined ? confinement : []),
       [account].compactMap(\.self) + lifted.filter(needsUser).map(Relaxation.lifting),
-      isSetVerbatim("AmbientCapabilities") ? [] : capabilities.map(Relaxation.capability),
+      isSetVerbatim("AmbientCapabilities")
+        ? [] : capabilities.map(Relaxation.capability) + (isConfined ? [] : confinement),
       service.identity.isRoot ? [] : [.user(.root)],
     ]
   }

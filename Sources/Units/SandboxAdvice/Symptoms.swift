@@ -146,7 +146,7 @@ struct Symptoms {
     let directory = service.runtimeDirectory?.value ?? service.name.value.description
     let move = "change \(path) to /run/\(directory)/\(path.lastComponent)"
     return Diagnosis(
-      cause: "only root can create files in /run",
+      cause: line.isReadOnly ? "the sandbox makes /run read-only" : "only root can create files in /run",
       remedy: service.runtimeDirectory == nil
         ? sandbox.advice(applying: [.runtimeDirectory(directory)]) + ", and " + move : move)
   }

@@ -8,7 +8,6 @@ struct Accounts {
 
   private var users: [String: (user: UInt32, group: UInt32)] = [:]
   private var homeDirectories: [String: String] = [:]
-  private var groupIDs: [String: UInt32] = [:]
   /// The comma-separated names of each group's supplementary members.
   private var memberLists: [(group: UInt32, names: String)] = []
 
@@ -23,10 +22,8 @@ struct Accounts {
       homeDirectories[name] = fields[5]
     }
     for fields in Self.parseEntries(in: group) where fields.count == 4 {
-      let name = fields[0]
       let members = fields[3]
-      guard let groupID = UInt32(fields[2]), groupIDs[name] == nil else { continue }
-      groupIDs[name] = groupID
+      guard let groupID = UInt32(fields[2]) else { continue }
       if !members.isEmpty { memberLists.append((groupID, members)) }
     }
   }
@@ -50,7 +47,7 @@ struct Accounts {
   func owner(named name: String) -> (user: UInt32, group: UInt32)? {
     if name == "root" { return (0, 0) }
     guard let entry = users[name] else { return nil }
-    return (entry.user, groupIDs[name] ?? entry.group)
+    return (entry.user, entry.group)
   }
 
   /// Returns the users that have a group as their primary or a supplementary one.

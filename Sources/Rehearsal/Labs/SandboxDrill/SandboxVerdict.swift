@@ -77,16 +77,41 @@ struct SandboxVerdict: Sendable {
     }
   }
 
+  /// What each capability lets a program do to the files of other services.
+  private static let dangerousCapabilities: KeyValuePairs<String, String> = [
+    "CAP_DAC_OVERRIDE": "read and write", "CAP_DAC_READ_SEARCH": "read",
+    "CAP_FOWNER": "change the permissions of",
+    "CAP_CHOWN": "take over", "CAP_SETUID": "become the owner of", "CAP_SETGID": "join the group of",
+    "CAP_SYS_PTRACE": "inspect the processes that read", "CAP_SYS_ADMIN": "get at",
+    "CAP_SYS_MODULE": "get at",
+    "CAP_SYS_RAWIO": "get at", "CAP_MKNOD": "make devices that lead to",
+    "CAP_SETFCAP": "prepare programs that get at",
+    "CAP_BPF": "watch the kernel read",
+  ]
+
+  /// Returns a warning for each relaxation that lets a program reach other services' files, with a tighter solution.
+  private static func warning(about relaxations: [Relaxation]) -> String? {
+    var sentences = dangerousCapabilities.filter { relaxations.contains(.capability($0.key)) }.map {
+      "\($0.key) comes close to root, because it lets the program \($0.value) other services' files."
+    }
+    if relaxations.contains(.capability("CAP_SETUID")) {
+      sentences.append(
+        "The program changes its own user. If you can turn that off, it needs fewer exceptions.")
+    } else if !sentences.isEmpty {
+      sentences.append(
+        "Try first to move its PID file and sockets to a `runtime-directory`, and its data to `state`, "
+          + "or set `user` to its package's account.")
+    }
+    if relaxations.contains(where: { if case .removing = $0 { true } else { false } }) {
+      sentences.append("Root can leave the sandbox through what these exceptions open in /run.")
+    }
+    return sentences.isEmpty ? nil : sentences.joined(separator: " ")
+  }
+
   /// A hint at a tighter solution, or at a restriction that the drill could not lift.
   private var note: String? {
     switch finding {
-    case .curable(let relaxations) where relaxations.contains(.capability("CAP_DAC_OVERRIDE")):
-      """
-      CAP_DAC_OVERRIDE comes close to root, because it lets the program change the host's files in /run. Try first to move \
-      its PID file and sockets to a `runtime-directory`, and its data to `state`, or set `user` to its package's account.
-      """
-    case .curable(let relaxations) where relaxations.contains(.capability("CAP_SETUID")):
-      "The program changes its own user. If you can turn that off, it needs fewer exceptions."
+    case .curable(let relaxations): Self.warning(about: relaxations)
     case .incurable where service.rawDirectives.contains { $0.section == "Service" }:
       "The directives under `unit` stayed as they are in every start."
     default: nil
