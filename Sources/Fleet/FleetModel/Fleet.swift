@@ -334,6 +334,8 @@ public struct NodeEntry: Sendable {
   public var mode: Sourced<ClusterMode>
   /// Whether its services' ports are open to those alone whom `from` names.
   public var hasFirewall = false
+  /// Whether it runs NixOS.
+  public var isNixOS: Bool = false
   /// All Ethernet addresses.
   public var macs: [Sourced<MACAddress>]
   /// What else a boot server knows it by: `uuid …`, `serial …`.

@@ -14,7 +14,7 @@ public enum NixRules {
     .programOutsideStore, .recordsInMemory,
     .shallowLock, .outdatedLock, .damagedLock, .idleFollows, .privateInput, .unsupportedRelease,
     .taskWithoutProgram, .noBootLoader, .scriptWithoutInterpreter, .networkLostAfterKexec,
-    .firmwareLostAfterKexec, .fileBreaksSystem, .unreadFile,
+    .firmwareLostAfterKexec, .fileBreaksSystem, .unreadFile, .unnamedNixpkgs,
   ]
 }
 

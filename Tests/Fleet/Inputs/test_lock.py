@@ -124,3 +124,17 @@ class Pins(ProjectCase):
         self.profile.write_text(profile)
         self.follow_help(self.user.refuses("imagegen check", "another pin for input disko"))
         self.assertEqual(self.evaluate("disko.rev"), old["disko"])
+
+
+class MissingLock(ProjectCase):
+    def test_deploy_and_install_write_it_and_a_dry_run_does_not(self) -> None:
+        # Nothing listens there, so each command ends when it tries to connect.
+        with (self.fleet / "nodes/node01.yaml").open("a") as node:
+            node.write("access: {ssh: 127.0.0.1, port: 9}\n")
+        self.user.run("imagegen secrets shop")
+        for verb in "deploy", "install":
+            self.user.run(f"! imagegen {verb} node01 --dry-run")
+            self.assertFalse(self.lock.exists())
+            self.assertIn("wrote profiles/shop/flake.lock; commit it", self.user.run(f"! imagegen {verb} node01 --yes"))
+            self.assertEqual(set(self.revisions()), {"nixpkgs", "disko"})
+            self.user.run("imagegen build node01; cmp profiles/shop/flake.lock out/shop/flake/flake.lock; rm profiles/shop/flake.lock")

@@ -12,7 +12,6 @@ class Releases(ProjectCase):
             ("url: github:NixOS/nixpkgs/nixos-26.11", "2027-06-30", "2027-07-01", "26.11 to 27.05"),
             ("github: NixOS/nixpkgs, ref: nixos-26.05-small", "2026-12-31", "2027-01-01", "26.05 to 26.11"),
             ("url: 'https://example.invalid/nixos-23.05/nixexprs.tar.xz'", "2023-12-31", "2026-12-01", "23.05 to 26.11"),
-            (None, "2026-06-30", "2026-11-30", "nixpkgs/nixos-26.05"),
         ]:
             self.declare("nixpkgs", keys)
             self.assertNotIn("NX045", self.user.run(f"IMAGEGEN_TODAY={last} imagegen check"))
@@ -43,12 +42,14 @@ class Releases(ProjectCase):
 
     def test_a_fleet_without_inputs_stays_on_its_release_until_it_follows_the_help(self) -> None:
         self.profile.write_text(re.sub(r"(?m)^inputs:\n(  .*\n)+", "", self.profile.read_text()).replace('"26.11"', '"25.11"'))
+        line = re.search(r"(?s)NX057.*?add `(.*?)` to fleet.yaml", self.user.run("imagegen build shop", 1))[1]
+        self.profile.write_text(self.profile.read_text() + line + "\n")
         self.user.run("imagegen build shop")
         flake = (self.user.path / "out/shop/flake/flake.nix").read_text()
         self.assertEqual(re.findall(r'"(github:.*)"', flake), ["github:nix-community/disko/latest", "github:NixOS/nixpkgs/nixos-25.11"])
         said = self.user.run("imagegen check")
         said = said[said.index("[NX045]"):]
-        self.profile.write_text(self.profile.read_text() + re.search(r"add the line `(.*?)` to fleet.yaml", said)[1] + "\n")
+        self.profile.write_text(self.profile.read_text().replace("nixos-25.11", "nixos-26.11"))
         self.follow_help(said)
         self.assertNotIn("[NX", self.user.run("imagegen check; imagegen build shop; grep nixos-26.11 out/shop/flake/flake.lock"))
 

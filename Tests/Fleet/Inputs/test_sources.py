@@ -45,7 +45,7 @@ class Sources(ProjectCase):
         self.assertEqual(self.evaluate('builtins.readFile "${app}/a/b"'), "changed")
 
     def test_secrets_and_history_are_refused_before_nix_runs(self) -> None:
-        self.user.run("imagegen secrets shop; imagegen build shop; ln -s $PWD $KEYS/link; git add --force secrets")
+        self.user.run("imagegen secrets shop; imagegen build shop; ln -s $PWD $KEYS/link")
         for url, cause in [
             (f"path:{self.root}/outer", "outer/.git in the Nix store"),
             (f"path:{self.root}/link/secrets/shop", "expose secrets"),
@@ -60,6 +60,7 @@ class Sources(ProjectCase):
             ("https://example.invalid/a.tar.gz?private_token=hush", "FL041"),
         ]:
             self.declare("app", f"url: '{url}', flake: false")
+            self.user.run("git add --force secrets" if cause == "git rm --cached" else "git rm -rq --cached --ignore-unmatch secrets")
             for verb in ("pin", "check", "build"):
-                self.user.refuses(f"imagegen {verb} shop", cause)
+                self.user.refuses(f"imagegen {verb} shop", "git rm" if cause == "git rm --cached" else cause)
         self.assertFalse((self.root / "store").exists())

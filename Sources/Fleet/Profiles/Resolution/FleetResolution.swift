@@ -130,11 +130,13 @@ public struct FleetResolution {
     let template = decoder.decode()
     guard document.isWhole, let template else { return template }
     return findingFaults(of: name) { resolution in
-      let checked = PayloadInspection.inspect(template)
-      resolution.report.merge(decoder.report)
+      let checked = PayloadInspection.inspect(template, noteOutgoing: resolution.sources.noteOutgoing)
+      let reading = resolution.profiles.reading
+      let decoderReport = reading.weigh(decoder.report)
+      resolution.report.merge(decoderReport)
       // A payload that is missing here says nothing about a node that runs.
-      if resolution.profiles.reading != .salvaging { resolution.report.merge(checked.report) }
-      guard !decoder.report.hasErrors else { return template }
+      if reading != .salvaging { resolution.report.merge(reading.weigh(checked.report)) }
+      guard !decoderReport.hasErrors else { return template }
       return SourceInspection(reader: resolution.sources)
         .inspect(checked.value ?? template)
     }
@@ -197,6 +199,7 @@ public struct FleetResolution {
     var entry = NodeEntry(name: node.name, mode: node.tree.explicitValue(of: NodeKeys.mode) ?? defaultMode)
     entry.hostName = node.tree[NodeKeys.hostname]
     entry.hostID = node.tree[NodeKeys.hostID]
+    entry.isNixOS = node.isNixOS
     entry.hasFirewall =
       node.tree[NodeKeys.firewall]?.value ?? (node.isNixOS && !context.fleet.hasOwnFlake)
     if let netboot = node.tree[NodeKeys.netboot] {
@@ -362,10 +365,10 @@ enum NodeTemplates {
     report.merge(Completeness.report(on: tree, as: ServiceKeys.document))
     var decoder = ServiceDecoder(tree, folder: declared.folder)
     let decoded = decoder.decode()
-    report.merge(decoder.report)
+    report.merge(context.profiles.reading.weigh(decoder.report))
     guard let decoded, !report.hasErrors else { return Checked(nil, report) }
-    let inspected = PayloadInspection.inspect(decoded)
-    report.merge(inspected.report)
+    let inspected = PayloadInspection.inspect(decoded, noteOutgoing: context.sources.noteOutgoing)
+    report.merge(context.profiles.reading.weigh(inspected.report))
     let sources = SourceInspection(reader: context.sources)
     var template = inspected.value.map(sources.inspect)
     template?.droppedItems = composition.droppedItems

@@ -16,6 +16,7 @@ struct FlakeInputs {
     let inputs = fleet.flakeInputs
     let check = LockCheck(fleet)
     report.merge(Self.report(onNamesOf: inputs))
+    report.merge(Self.report(onNixpkgsOf: fleet))
     report.merge(check.report)
     report.merge(Self.report(onProgramsOf: nodes, inputs))
     report.merge(ReleaseCheck(fleet)?.report(on: nodes) ?? Report())
@@ -34,6 +35,17 @@ struct FlakeInputs {
         }
       }
     }
+  }
+
+  fileprivate static func report(onNixpkgsOf fleet: Fleet) -> Report {
+    guard !fleet.inputs.keys.contains(where: { $0.description == "nixpkgs" }) else { return Report() }
+    return Report(
+      Diagnostic(
+        .unnamedNixpkgs, "\(fleet.name.value) has NixOS nodes, but does not say which nixpkgs they get",
+        at: fleet.name.span,
+        help:
+          "add `inputs: {nixpkgs: {github: NixOS/nixpkgs, ref: nixos-25.11}}` to fleet.yaml, which keeps the release of "
+          + "running nodes; for new nodes, write the current release, such as nixos-\(NixOSRelease.newest)"))
   }
 
   fileprivate static func report(onNamesOf inputs: [FlakeInput]) -> Report {
@@ -90,6 +102,13 @@ extension NixEmission {
     return Checked(text, report)
   }
 
-  /// Whether the fleet's lock fits its inputs.
-  public static func report(onLockOf fleet: Fleet) -> Report { LockCheck(fleet).report }
+  /// Reports a fleet that does not name its nixpkgs.
+  public static func report(onNixpkgsOf fleet: Fleet) -> Report { FlakeInputs.report(onNixpkgsOf: fleet) }
+
+  /// Whether the fleet names its nixpkgs, and its lock fits its inputs.
+  public static func report(onLockOf fleet: Fleet) -> Report {
+    var report = report(onNixpkgsOf: fleet)
+    report.merge(LockCheck(fleet).report)
+    return report
+  }
 }

@@ -2,6 +2,14 @@ public import Diagnostics
 
 /// Rules about the lock and about releases.
 extension Rule {
+  static let unnamedNixpkgs: Rule = .init(
+    "NX057", "nixpkgs-not-named", stopsOnlyReleases: true,
+    finds: "A fleet with NixOS nodes that has no `inputs.nixpkgs`.",
+    why:
+      "Any default would become a release without security updates, and a later default would upgrade the nodes unasked.",
+    example: "fleet: {schema: 1, name: shop}  # without inputs",
+    instead: "inputs: {nixpkgs: {github: NixOS/nixpkgs, ref: nixos-26.11}}")
+
   static let shallowLock = Rule(
     "NX040", "inputs-of-input-not-locked", .warning,
     finds: "A flake that is pinned in fleet.yaml, in a fleet without a flake.lock.",

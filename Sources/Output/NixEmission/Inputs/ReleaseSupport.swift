@@ -16,22 +16,15 @@ public struct ReleaseSupport {
 
   /// About the nixpkgs of a generated flake.
   public func report(on fleet: Fleet) -> Report {
-    guard let nixpkgs = fleet.nixpkgs, let release = fleet.nixosRelease else { return Report() }
-    let place = (nixpkgs.branch ?? nixpkgs.url).span
-    let input = "nixpkgs: {url: \"github:NixOS/nixpkgs/nixos-\(current)\"}"
-    let edit =
-      if place != nil {
-        "change \(release) to \(current) here"
-      } else if fleet.inputs.isEmpty {
-        "add the line `inputs: {\(input)}` to fleet.yaml"
-      } else {
-        "add `\(input)` to `inputs`"
-      }
+    // NX057 reports a fleet that does not name its nixpkgs.
+    guard let nixpkgs = fleet.nixpkgs, let release = fleet.nixosRelease,
+      let place = (nixpkgs.branch ?? nixpkgs.url).span
+    else { return Report() }
     let name = fleet.name.value
     return report(
-      on: release, at: place ?? fleet.name.span,
+      on: release, at: place,
       help:
-        "\(edit), run `imagegen pin \(name) --input nixpkgs`, then `\(imagegen: .deploy, name, "--reboot", "needed")`; "
+        "change \(release) to \(current) here, run `imagegen pin \(name) --input nixpkgs`, then `\(imagegen: .deploy, name, "--reboot", "needed")`; "
         + "do not change `target.nixos`, the state version")
   }
 
