@@ -1,6 +1,6 @@
 public import Digests
-public import Host
 internal import Encodings
+public import Host
 
 /// A boot server's root: a store of files by digest, generations that name them, and `current`, the link that says
 /// which generation serves.

@@ -86,21 +86,20 @@ public struct PublishedRoot: ~Copyable {
   /// The number of the next generation.
   public func next() throws(BootRootError) -> Int { ((try root.numbers()).last ?? 0) + 1 }
 
-  /// Publishes a plan as the next generation, and returns its number.
+  /// Publishes a plan as the next generation, and returns its number and any warnings.
   public nonisolated(nonsending) func publish(
     _ plan: BootPlan, over served: Served, why: String
-  ) async throws(BootRootError) -> Int {
+  ) async throws(BootRootError) -> (number: Int, warnings: [String]) {
     let number = try next()
     let files = BootTree.files(
       of: plan, number: number, root: root.path, unchanged: served.unchanged(in: plan))
-    try await publish(plan, files, as: number, over: served, why: why)
-    return number
+    return (number, try await publish(plan, files, as: number, over: served, why: why))
   }
 
-  /// Publishes the files of a plan as the generation that they were made for.
+  /// Publishes the files of a plan as the generation that they were made for, and returns any warnings.
   public nonisolated(nonsending) func publish(
     _ plan: BootPlan, _ tree: BootFiles, as number: Int, over served: Served, why: String
-  ) async throws(BootRootError) {
+  ) async throws(BootRootError) -> [String] {
     let former = try root.serving()
     var files = tree.texts.map { BootFile($0.path, Array($0.text.utf8)) }
     files += BootProofs.all(of: plan, in: root.path).map { BootFile($0.path, $0.bytes) }
@@ -120,11 +119,17 @@ public struct PublishedRoot: ~Copyable {
     try await root.publish(
       number, files: files.sorted { $0.path < $1.path }, links: tree.links.map { ($0.path, $0.file.path) },
       folders: GRUBTree.folders(of: plan))
-    try root.log(
-      JSONLine([
-        "time": "\(HostClock.secondsSince1970)", "generation": "\(number)",
-        "former": former.map { "\($0)" } ?? "", "why": why,
-      ]))
+    let line = JSONLine([
+      "time": "\(HostClock.secondsSince1970)", "generation": "\(number)",
+      "former": former.map { "\($0)" } ?? "", "why": why,
+    ])
+    // The generation is served by now, so the command has succeeded whatever becomes of the log.
+    do throws(BootRootError) {
+      try root.log(line)
+      return []
+    } catch {
+      return ["generation \(number) is served, but is not in the log: \(error.failure.message)"]
+    }
   }
 
   private func manifest(of plan: BootPlan, _ number: Int, files: SHA256Digest) -> [UInt8] {

@@ -48,7 +48,9 @@ struct RunbookBringUp {
         For new hosts, `deploy` first prints their SSH host keys and the command that pins them. Compare the keys \
         with the machines' consoles before you run it.
         """)
-      page.commands(["imagegen deploy \(fleet)    # show the plan", "imagegen deploy \(fleet) --yes"])
+      page.commands([
+        "imagegen deploy \(fleet) --dry-run    # show the plan", "imagegen deploy \(fleet) --yes",
+      ])
     }
     passphrases(&page)
     if facts.services.contains(where: { $0.service.join != nil }) {

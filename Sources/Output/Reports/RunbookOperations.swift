@@ -15,7 +15,7 @@ struct RunbookOperations {
       facts.fleet.release.commit != nil
         ? "Commit your change."
         : "Edit the profiles, and increase `release.sequence` (now \(facts.fleet.release.sequence.value)).")
-    page.commands(["imagegen deploy \(fleet)    # show the plan", "imagegen deploy \(fleet) --yes"])
+    page.commands(["imagegen deploy \(fleet) --dry-run    # show the plan", "imagegen deploy \(fleet) --yes"])
     page.heading(2, "Rollback")
     page.paragraph(
       "A node whose release fails rolls back automatically. To roll back the others too (their data stays):")
@@ -105,6 +105,6 @@ struct RunbookOperations {
       return
     }
     page.paragraph("To retire a node or replace its machine, first remove it from its clusters:")
-    page.commands(["imagegen remove \(fleet)/\(voter.value)    # show the plan"])
+    page.commands(["imagegen remove \(fleet)/\(voter.value) --dry-run    # show the plan"])
   }
 }

@@ -16,7 +16,9 @@ extension LocalRoot {
   ) async throws(BootRootError) {
     var plan = plan
     outcome.notes += addMissingExpiries(to: &plan)
-    outcome.record(try await root.publish(plan, over: served, why: why), over: served)
+    let (number, warnings) = try await root.publish(plan, over: served, why: why)
+    outcome.warnings += warnings
+    outcome.record(number, over: served)
   }
 
   /// Gives a day to each order that lacks an expiry, and returns a note for those that whoever asks may know of.

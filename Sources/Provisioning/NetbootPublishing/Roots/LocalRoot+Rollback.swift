@@ -45,11 +45,11 @@ extension LocalRoot {
     outcome.warnings += findUncheckedDisks(in: plan)
     outcome.summary =
       "published generation \(try root.next()): same content as \(number), current install states"
-    try await write(plan, over: served, why: Self.rollbackReason + "\(number)", in: root, outcome: &outcome)
-    describeSiteChanges(from: served, to: plan, in: &outcome)
     if plan.unitSettings != served.plan.unitSettings {
       outcome.enabling = try writeUnits(for: plan, in: root)
     }
+    try await write(plan, over: served, why: Self.rollbackReason + "\(number)", in: root, outcome: &outcome)
+    describeSiteChanges(from: served, to: plan, in: &outcome)
     return outcome
   }
 

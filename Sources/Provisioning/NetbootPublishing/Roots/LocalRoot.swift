@@ -138,12 +138,13 @@ public struct LocalRoot: RootAccess {
       for file in needed where try !root.root.has(file.path, size: file.size) {
         throw .changed(path: "\(path)/\(file.path)")
       }
-      try await root.publish(
-        plan, tree, as: number, over: former, why: edition.orders.isEmpty ? "publish" : "publish, arm")
-      outcome.record(number, over: former)
       if !rights.isLimited || former.generation == nil {
         outcome.enabling = try writeUnits(for: plan, in: root)
       }
+      // The switch comes last, so that a command which fails has armed nothing.
+      outcome.warnings += try await root.publish(
+        plan, tree, as: number, over: former, why: edition.orders.isEmpty ? "publish" : "publish, arm")
+      outcome.record(number, over: former)
       return outcome
     }
   }

@@ -11,6 +11,8 @@ struct ConsentOptions {
   var assumesYes: Bool = false
   /// Whether the plan is only shown. This takes precedence over `assumesYes`.
   var isDryRun: Bool = false
+  /// Whether the plan is made without the nodes, and so can only be shown.
+  var isOffline: Bool = false
   /// Whether the command may ask a question. Most commands do not ask a program that reads JSON.
   var mayAsk: Bool = true
 

@@ -16,6 +16,8 @@ extension PlanOptions {
     // These options need the nodes.
     try arguments.rejectCombining(.offline, with: .yes, .pin, .replaceKey)
     isOffline = arguments.contains(.offline)
-    consent = ConsentOptions(arguments, mayAsk: !isOffline && session.format == .text)
+    var consent = ConsentOptions(arguments, mayAsk: !isOffline && session.format == .text)
+    consent.isOffline = isOffline
+    self.consent = consent
   }
 }

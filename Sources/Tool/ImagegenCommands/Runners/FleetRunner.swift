@@ -25,6 +25,8 @@ final class FleetRunner {
   var report: Report
   /// The plans that have been shown, for the JSON document.
   private(set) var plans: [JSONValue] = []
+  /// Whether a plan with changes was not confirmed.
+  private var hasDeclinedPlan: Bool = false
 
   init(session: Session, selection: FleetSelection, consent: ConsentOptions, pins: [HostKeyPin]) throws {
     for part in selection.parts { try LabGateway.requireHosts(of: part) }
@@ -70,6 +72,7 @@ final class FleetRunner {
     }
     let decision = try await confirmation.request(
       showingPlan: { try show(plan, for: fleet) }, recheck: recheck)
+    if decision.isDeclined { hasDeclinedPlan = true }
     if case .stopped = decision, consent.isInteractive { session.tell("nothing was changed") }
     return decision
   }
@@ -86,7 +89,7 @@ final class FleetRunner {
   func printResult(adding members: [JSONValue.Member] = []) throws -> ExitStatus {
     try session.show(
       report, sources: selection.registry, members: members + [.init("plans", .array(plans))], isFitted: true)
-    return report.rolloutStatus
+    return report.rolloutStatus(isDeclined: hasDeclinedPlan)
   }
 
   /// Prints a plan, or keeps it for the JSON document. If nobody will be asked, it offers the command with `--yes`.

@@ -29,6 +29,8 @@ final class PowerRunner {
   private var report: Report
   private var machines: [Machine] = []
   private var hasSwitchedAll: Bool = false
+  /// Whether a plan with changes was not confirmed.
+  private var isDeclined: Bool = false
 
   private var repeatedCommand: String {
     OfferedCommand(typed: session.commandName, options.repeatedArguments.map(shellWord)).description
@@ -156,6 +158,7 @@ final class PowerRunner {
     if case .stopped = decision, hasSteps {
       session.tell("nothing was changed; use --yes to switch the machines")
     }
+    isDeclined = decision.isDeclined && hasSteps
     report.merge(decision.errors)
     return decision.isAccepted
   }
@@ -207,7 +210,7 @@ final class PowerRunner {
   /// Prints the remaining findings or the JSON document, and returns the command's exit status.
   private func printResult() throws -> ExitStatus {
     try session.show(report, sources: selection.registry, members: jsonMembers, isFitted: true)
-    return report.rolloutStatus
+    return report.rolloutStatus(isDeclined: isDeclined)
   }
 
   /// Prints the planned power change of each machine, and the disks that a network boot would wipe.

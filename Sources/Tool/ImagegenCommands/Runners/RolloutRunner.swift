@@ -28,7 +28,13 @@ struct RolloutRunner {
   nonisolated(nonsending) static func run(
     _ command: any RolloutCommand, in session: Session, reportsProfileWarnings: Bool = true
   ) async throws -> FleetRunner {
-    let selection = try command.selectFleets(in: session)
+    let buildsSystems =
+      command.payload.needsBuild && command.payload != .secrets && !command.planning.isOffline
+    let selection =
+      buildsSystems
+      ? try MissingLocks(session: session, consent: command.planning.consent).writeAndReload {
+        try command.selectFleets(in: session)
+      } : try command.selectFleets(in: session)
     let fleets = try FleetRunner(
       session: session, selection: selection, consent: command.planning.consent, pins: command.rollout.pins)
     if command.payload != .nothing, reportsProfileWarnings {
@@ -66,7 +72,9 @@ struct RolloutRunner {
   ///
   /// A profile that is not understood still stops it, when the nodes are loaded.
   private static func sparingSecrets(from findings: Report) -> Report {
-    findings.settingSeverity(to: .warning) { $0.severity == .error && $0.code.family != secretRuleFamily }
+    findings.settingSeverity(to: .warning) {
+      $0.severity == .error && ($0.stopsOnlyReleases || $0.code.family != secretRuleFamily)
+    }
   }
 
   /// Builds the selected nodes of a fleet and returns the findings. A fleet with its own flake is only checked.

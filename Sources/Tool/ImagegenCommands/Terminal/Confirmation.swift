@@ -1,4 +1,5 @@
 internal import Diagnostics
+internal import FleetAccess
 internal import Host
 
 /// The step in which an operator sees a plan and accepts or declines it. Every command with `--yes` uses it.
@@ -14,6 +15,11 @@ struct Confirmation {
       if case .accepted = self { true } else { false }
     }
 
+    /// Whether the plan was not carried out although this is no dry run, so that the command must not succeed.
+    var isDeclined: Bool {
+      if case .stopped(.findings) = self { true } else { false }
+    }
+
     /// The errors that make the plan outdated, if any.
     var errors: Report {
       if case .outdated(let report) = self { report } else { Report() }
@@ -22,8 +28,6 @@ struct Confirmation {
 
   let question: String
   let consent: ConsentOptions
-  /// The exit status of a plan that is not accepted. A dry run always succeeds.
-  var declinedStatus: ExitStatus = .done
   /// Whether the plan wipes disks. A script that lacks `--yes` is then told to add it.
   var isWipe: Bool = false
   /// Whether a Ctrl-C that the program has caught counts as "no".
@@ -32,15 +36,15 @@ struct Confirmation {
   /// Shows a plan and decides whether it is executed, asking the operator unless the options answer the question.
   func request(showingPlan showPlan: () throws -> Void) rethrows -> Decision {
     try showPlan()
-    if consent.isDryRun { return .stopped(.done) }
+    if consent.isDryRun || consent.isOffline { return .stopped(.done) }
     if consent.assumesYes { return .accepted }
     guard consent.isInteractive else {
       if isWipe {
         Console.say("imagegen: there is no terminal at which to confirm the wipe\n  help: add --yes\n")
       }
-      return .stopped(declinedStatus)
+      return .stopped(.findings)
     }
-    return askOperator() ? .accepted : .stopped(declinedStatus)
+    return askOperator() ? .accepted : .stopped(.findings)
   }
 
   /// Shows a plan, asks for confirmation, and checks that the plan still holds after the wait for an answer.
@@ -61,4 +65,9 @@ struct Confirmation {
   private func askOperator() -> Bool {
     !isInterrupted && Console.agrees(question) && !isInterrupted
   }
+}
+
+extension Report {
+  /// Returns the exit status of a command with these findings. A plan that was not confirmed is no success.
+  func rolloutStatus(isDeclined: Bool) -> ExitStatus { isDeclined && !hasErrors ? .findings : rolloutStatus }
 }

@@ -60,7 +60,7 @@ struct ISOMode {
   /// Lists the disks that the image wipes when it boots, and asks for confirmation.
   private func confirmWipe(by image: ISOImage, until expiry: String?) -> Confirmation.Decision {
     let confirmation = Confirmation(
-      question: "Write it?", consent: consent, declinedStatus: .findings, isWipe: true)
+      question: "Write it?", consent: consent, isWipe: true)
     return confirmation.request {
       Console.say("The ISO wipes these disks once, without further confirmation:\n" + image.disks.table)
       if let expiry { Console.say("After \(expiry), it asks at the machine's console first.\n") }

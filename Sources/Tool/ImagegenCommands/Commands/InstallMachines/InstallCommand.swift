@@ -63,19 +63,26 @@ struct InstallCommand: Command {
   nonisolated(nonsending) func run(in session: Session) async throws -> ExitStatus {
     if let rack { return try await rack.run(in: session) }
     let installation = try makeInstallation()
-    let selection = try nodes.loadFleets(in: session)
+    let selection = try MissingLocks(session: session, consent: consent).writeAndReload {
+      try nodes.loadFleets(in: session)
+    }
     var report = try session.warnings(of: selection)
     // The operator has to see the warnings before the question.
     if session.format == .text, !report.diagnostics.isEmpty {
       try session.show(report, sources: selection.registry)
       report = Report()
     }
+    var isDeclined = false
     let outcome = try await installation.run(
       nodeNames, profiles: session.profiles, settings: BuildOptions().makeSettings(in: session),
       compare: { rows in
         session.tell(String(TextTable.text([["NODE", "", "MACHINE", "PROFILE"]] + rows).dropLast()))
       },
-      confirm: { Self.confirmWipe(of: $0, consent: consent, in: session) }, tell: { session.tell($0) })
+      confirm: { disks in
+        let decision = Self.confirmWipe(of: disks, consent: consent, in: session)
+        isDeclined = decision.isDeclined
+        return decision.isAccepted
+      }, tell: { session.tell($0) })
     let members: [JSONValue.Member] = [
       .init("disks", outcome.disks.json),
       .init("comparison", .table(outcome.comparison, keys: ["node", "subject", "machine", "profile"])),
@@ -88,17 +95,19 @@ struct InstallCommand: Command {
     report.merge(outcome.report)
     try session.show(report, sources: outcome.registry, members: members)
     if outcome.isSilent { return .environment }
-    return outcome.report.hasErrors ? .findings : .done
+    return outcome.report.hasErrors || isDeclined ? .findings : .done
   }
 
-  /// Lists the disks that an installation wipes, and returns whether the operator accepts that.
-  static func confirmWipe(of disks: [OrderedDisk], consent: ConsentOptions, in session: Session) -> Bool {
+  /// Lists the disks that an installation wipes, and returns the operator's decision.
+  static func confirmWipe(of disks: [OrderedDisk], consent: ConsentOptions, in session: Session)
+    -> Confirmation.Decision
+  {
     let confirmation = Confirmation(question: disks.isEmpty ? "Go on?" : "Wipe them?", consent: consent)
     let decision = confirmation.request {
       if !disks.isEmpty { Console.say("The installation wipes these disks:\n" + disks.table) }
     }
     if !decision.isAccepted { session.tell("nothing was changed; use --yes to install") }
-    return decision.isAccepted
+    return decision
   }
 
   /// Opens the files that the options name, and returns an installation that is ready to run.

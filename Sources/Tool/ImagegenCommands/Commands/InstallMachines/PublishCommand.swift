@@ -82,6 +82,9 @@ struct PublishCommand: Command {
       session.tell("would publish \(outcome.summary) in \(location.text)")
     } else if let generation = outcome.generation {
       session.tell("published \(outcome.summary) in \(location.text): generation \(generation)")
+      if let expiry = published.armed.compactMap(\.expiry).first {
+        session.tell("Armed until \(Timestamp(secondsSince1970: expiry).text).")
+      }
       let affectedNodes = SiteRules.affectedNodes(in: shown)
       if !affectedNodes.isEmpty {
         session.tell("warning: published, but not expected to boot: \(affectedNodes.abridged())")

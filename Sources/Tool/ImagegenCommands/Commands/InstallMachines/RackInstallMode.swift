@@ -68,9 +68,12 @@ struct RackInstallMode {
   /// Installs the selected machines, deploys to them, prints the result and returns the exit status.
   nonisolated(nonsending) func run(in session: Session) async throws -> ExitStatus {
     var request = baseRequest
-    var selection = try FleetSelection(
-      profiles: session.profiles, operands: nodeNames, places: session.places, takesFleets: true
-    ).having(.installation)
+    var selection = try MissingLocks(session: session, consent: consent).writeAndReload {
+      try FleetSelection(
+        profiles: session.profiles, operands: nodeNames, places: session.places, takesFleets: true
+      )
+      .having(.installation)
+    }
     if let context = selection.parts.first?.context {
       request.interrupted = try context.fleet.resolveGroups(interruptedGroups)
       request.without = try resolveExcludedNodes(in: context)
@@ -95,6 +98,7 @@ struct RackInstallMode {
     var report = Report()
     var plans: [JSONValue] = []
     var hasShownWarnings = false
+    var isDeclined = false
     let outcome = try await RackInstallation.run(part, of: selection, request) {
       planned throws(CommandFailure) in
       if session.format == .text {
@@ -103,7 +107,9 @@ struct RackInstallMode {
         if !findings.diagnostics.isEmpty { try session.show(findings, sources: selection.registry) }
         hasShownWarnings = true
       }
-      return try confirm(planned, in: session)
+      let isAccepted = try confirm(planned, in: session)
+      isDeclined = !isAccepted && !consent.isDryRun
+      return isAccepted
     } deploy: { nodes, absentNodes throws(CommandFailure) in
       let options = RolloutOptions(
         excludedNodes: absentNodes.map(\.description), interruptedGroups: interruptedGroups)
@@ -125,13 +131,13 @@ struct RackInstallMode {
     try session.show(
       report, sources: selection.registry, members: Self.jsonMembers(for: outcome, plans: plans),
       isFitted: true)
-    return report.rolloutStatus
+    return report.rolloutStatus(isDeclined: isDeclined)
   }
 
   /// Shows the plan and returns whether the operator accepts it. Throws if they do not trust the new host keys.
   private func confirm(_ installation: RackInstallation, in session: Session) throws(CommandFailure) -> Bool {
     session.tell(TextTable.text([["NODE", "PLAN"]] + installation.plan))
-    guard InstallCommand.confirmWipe(of: installation.disks, consent: consent, in: session) else {
+    guard InstallCommand.confirmWipe(of: installation.disks, consent: consent, in: session).isAccepted else {
       return false
     }
     let question = "Trust the SSH host keys that these machines report on the boot network?"

@@ -62,6 +62,7 @@ struct DiskReplaceCommand: Command {
     var report = selection.report.errors
     var members: [JSONValue.Member] = []
     var isReplaced = false
+    var isDeclined = false
     if let part = selection.parts.first, let node = part.nodes.first, !report.hasErrors {
       guard part.isByName else {
         throw CommandFailure.usage(
@@ -72,7 +73,9 @@ struct DiskReplaceCommand: Command {
           for: node, of: fleet, newDisk: disk, mayErase: mayErase)
         guard let plan = planned.value else { return planned.report }
         members = plan.jsonMembers
-        guard try confirm(plan, in: session) else { return planned.report }
+        let decision = try confirm(plan, in: session)
+        isDeclined = decision.isDeclined
+        guard decision.isAccepted else { return planned.report }
         let findings = await plan.execute()
         isReplaced = !findings.hasErrors
         if isReplaced { session.tell(plan.completionMessage) }
@@ -81,15 +84,15 @@ struct DiskReplaceCommand: Command {
     }
     members.append(.init("carriedOut", .bool(isReplaced)))
     try session.show(report, sources: selection.registry, members: members, isFitted: true)
-    return report.rolloutStatus
+    return report.rolloutStatus(isDeclined: isDeclined)
   }
 
-  /// Shows the plan, and returns whether the operator accepts it.
-  private func confirm(_ plan: DiskReplacement, in session: Session) throws -> Bool {
+  /// Shows the plan, and returns the operator's decision.
+  private func confirm(_ plan: DiskReplacement, in session: Session) throws -> Confirmation.Decision {
     let decision = try Confirmation(question: "Prepare the disk?", consent: consent).request {
       if session.format == .text { try Console.print(rows: plan.text) }
     }
     if !decision.isAccepted { session.tell("nothing was changed; use --yes to prepare the disk") }
-    return decision.isAccepted
+    return decision
   }
 }

@@ -65,7 +65,7 @@ struct BootArmCommand: Command {
   private func confirmWipe(of machines: [ArmedMachine]) -> Bool {
     let confirmation = Confirmation(
       question: "Wipe \(machines.count == 1 ? "this machine" : "these \(machines.count) machines")?",
-      consent: consent, declinedStatus: .findings, isWipe: true)
+      consent: consent, isWipe: true)
     return confirmation.request { Console.say(Self.planText(for: machines)) }.isAccepted
   }
 
@@ -87,7 +87,7 @@ struct BootArmCommand: Command {
     }
     if let expiry = machines.compactMap(\.expiry).first {
       text +=
-        "Armed until \(Timestamp(secondsSince1970: expiry).text). After that, no disk is wiped without confirmation.\n"
+        "This would hold until \(Timestamp(secondsSince1970: expiry).text). After that, no disk is wiped without confirmation.\n"
     }
     return text
   }
