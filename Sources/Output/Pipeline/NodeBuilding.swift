@@ -34,7 +34,7 @@ public enum NodeBuilding {
     // The profiles may have been read leniently, for a command that only sends secrets.
     var report = resolution.report.settingSeverity(to: .error, where: \.stopsOnlyReleases)
     report.merge(context.shipping)
-    guard let resolved = resolution.value, !report.hasErrors else { return Checked(nil, report) }
+    guard let resolved = resolution.value, !report.hasFaults else { return Checked(nil, report) }
     let node = resolved.node
     guard node.ownConfiguration == nil else {
       // The user's own flake describes this node, so there is nothing to generate.
@@ -48,7 +48,7 @@ public enum NodeBuilding {
     report.merge(checkSystem(of: node))
     let units = NodeUnits.units(for: node)
     report.merge(units.report)
-    guard let unitFiles = units.value, !report.hasErrors else { return Checked(nil, report) }
+    guard let unitFiles = units.value, !report.hasFaults else { return Checked(nil, report) }
     let shape = UnitShape(unitFiles)
     let dropIns = NodeUnitLint.dropIns(of: node)
     let shapeWithDropIns = dropIns.isEmpty ? shape : UnitShape(unitFiles + dropIns)
@@ -61,7 +61,7 @@ public enum NodeBuilding {
         node: node, fleet: context.fleet, plan: disks.value, shape: shape, shapeWithDropIns: shapeWithDropIns,
         inputs: digest,
         environment: environment, findings: report))
-    guard !draft.findings.hasErrors else { return Checked(nil, draft.findings) }
+    guard !draft.findings.hasFaults else { return Checked(nil, draft.findings) }
     return collectProducts(of: draft, source: resolved.source)
   }
 
