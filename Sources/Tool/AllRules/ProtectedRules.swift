@@ -7,7 +7,7 @@ public enum ProtectedRules {
   ]
   private static let data: [String] = [
     "FL039", "FL088", "FL091", "FL111", "NX033", "NX036", "PR090", "PR099", "PR110", "PR144", "PR145",
-    "PR150", "PR153",
+    "PR150", "PR151", "PR153",
   ]
   private static let secrets: [String] = [
     "CE", "FL041", "FL042", "FL082", "FL086", "FL113", "NX018", "NX032", "NX044", "PR102", "PR106", "PR107",
