@@ -157,7 +157,9 @@ in
       RestartPreventExitStatus = "3";
       TimeoutStartSec = "150s";
       SuccessExitStatus = "2";
+      BindReadOnlyPaths = "-/run/systemd/journal -/run/systemd/notify -/run/systemd/resolve -/run/systemd/system -/run/systemd/userdb";
       CapabilityBoundingSet = "";
+      InaccessiblePaths = "-/run/dbus -/run/initctl";
       LockPersonality = "yes";
       MemoryDenyWriteExecute = "yes";
       NoNewPrivileges = "yes";
@@ -174,6 +176,7 @@ in
       ProtectKernelTunables = "yes";
       ProtectProc = "invisible";
       ProtectSystem = "strict";
+      ReadOnlyPaths = "/run";
       RemoveIPC = "yes";
       RestrictAddressFamilies = "AF_INET AF_INET6 AF_NETLINK AF_UNIX";
       RestrictNamespaces = "yes";
@@ -186,6 +189,7 @@ in
         "~@privileged @resources"
         "setrlimit"
       ];
+      TemporaryFileSystem = "/run/systemd:ro";
       UMask = "0077";
     };
   };

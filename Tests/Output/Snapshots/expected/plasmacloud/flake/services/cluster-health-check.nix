@@ -32,7 +32,9 @@ in
       StateDirectory = "first-boot-automation";
       LoadCredential = "cluster-config:${cfg.configFile}";
       TimeoutStartSec = "420s";
+      BindReadOnlyPaths = "-/run/systemd/journal -/run/systemd/notify -/run/systemd/resolve -/run/systemd/system -/run/systemd/userdb";
       CapabilityBoundingSet = "";
+      InaccessiblePaths = "-/run/dbus -/run/initctl";
       LockPersonality = "yes";
       MemoryDenyWriteExecute = "yes";
       NoNewPrivileges = "yes";
@@ -49,6 +51,7 @@ in
       ProtectKernelTunables = "yes";
       ProtectProc = "invisible";
       ProtectSystem = "strict";
+      ReadOnlyPaths = "/run";
       RemoveIPC = "yes";
       RestrictAddressFamilies = "AF_INET AF_INET6 AF_NETLINK AF_UNIX";
       RestrictNamespaces = "yes";
@@ -61,6 +64,7 @@ in
         "~@privileged @resources"
         "setrlimit"
       ];
+      TemporaryFileSystem = "/run/systemd:ro";
       UMask = "0077";
     };
   };

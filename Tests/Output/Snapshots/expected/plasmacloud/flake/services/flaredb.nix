@@ -156,7 +156,9 @@ in
       Restart = "on-failure";
       RestartSec = "1s";
       TimeoutStartSec = "120s";
+      BindReadOnlyPaths = "-/run/systemd/journal -/run/systemd/notify -/run/systemd/resolve -/run/systemd/system -/run/systemd/userdb";
       CapabilityBoundingSet = "";
+      InaccessiblePaths = "-/run/dbus -/run/initctl";
       LockPersonality = "yes";
       MemoryDenyWriteExecute = "yes";
       NoNewPrivileges = "yes";
@@ -173,6 +175,7 @@ in
       ProtectKernelTunables = "yes";
       ProtectProc = "invisible";
       ProtectSystem = "strict";
+      ReadOnlyPaths = "/run";
       RemoveIPC = "yes";
       RestrictAddressFamilies = "AF_INET AF_INET6 AF_NETLINK AF_UNIX";
       RestrictNamespaces = "yes";
@@ -185,6 +188,7 @@ in
         "~@privileged @resources"
         "setrlimit"
       ];
+      TemporaryFileSystem = "/run/systemd:ro";
       UMask = "0077";
     };
   };
@@ -228,7 +232,9 @@ in
       RestartPreventExitStatus = "3";
       TimeoutStartSec = "150s";
       SuccessExitStatus = "2";
+      BindReadOnlyPaths = "-/run/systemd/journal -/run/systemd/notify -/run/systemd/resolve -/run/systemd/system -/run/systemd/userdb";
       CapabilityBoundingSet = "";
+      InaccessiblePaths = "-/run/dbus -/run/initctl";
       LockPersonality = "yes";
       MemoryDenyWriteExecute = "yes";
       NoNewPrivileges = "yes";
@@ -245,6 +251,7 @@ in
       ProtectKernelTunables = "yes";
       ProtectProc = "invisible";
       ProtectSystem = "strict";
+      ReadOnlyPaths = "/run";
       RemoveIPC = "yes";
       RestrictAddressFamilies = "AF_INET AF_INET6 AF_NETLINK AF_UNIX";
       RestrictNamespaces = "yes";
@@ -257,6 +264,7 @@ in
         "~@privileged @resources"
         "setrlimit"
       ];
+      TemporaryFileSystem = "/run/systemd:ro";
       UMask = "0077";
     };
   };

@@ -131,7 +131,9 @@ in
       RestartSec = "10s";
       RestartPreventExitStatus = "3";
       TimeoutStartSec = "215s";
+      BindReadOnlyPaths = "-/run/systemd/journal -/run/systemd/notify -/run/systemd/resolve -/run/systemd/system -/run/systemd/userdb";
       CapabilityBoundingSet = "";
+      InaccessiblePaths = "-/run/dbus -/run/initctl";
       LockPersonality = "yes";
       MemoryDenyWriteExecute = "yes";
       NoNewPrivileges = "yes";
@@ -148,6 +150,7 @@ in
       ProtectKernelTunables = "yes";
       ProtectProc = "invisible";
       ProtectSystem = "strict";
+      ReadOnlyPaths = "/run";
       RemoveIPC = "yes";
       RestrictAddressFamilies = "AF_INET AF_INET6 AF_NETLINK AF_UNIX";
       RestrictNamespaces = "yes";
@@ -160,6 +163,7 @@ in
         "~@privileged @resources"
         "setrlimit"
       ];
+      TemporaryFileSystem = "/run/systemd:ro";
       UMask = "0077";
     };
   };

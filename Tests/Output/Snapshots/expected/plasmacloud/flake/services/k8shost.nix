@@ -36,7 +36,6 @@ in
       Type = "notify";
       ExecStart = "${packages.k8shost.server}/bin/k8shost-server --config /etc/k8shost/config.toml";
       User = "root";
-      Group = "root";
       StateDirectory = "k8shost";
       StateDirectoryMode = "0700";
       LoadCredential = [

@@ -35,7 +35,6 @@ in
       ExecStart = "${packages.plasmavmc.server}/bin/plasmavmc-server --config /etc/plasmavmc/config.toml";
       Environment = "HOME=/var/lib/plasmavmc";
       User = "plasmavmc";
-      Group = "plasmavmc";
       StateDirectory = "plasmavmc";
       StateDirectoryMode = "0700";
       LoadCredential = [
