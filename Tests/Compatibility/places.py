@@ -8,6 +8,8 @@ import shutil
 import subprocess
 import tempfile
 
+from upgrading import upgrade_profiles
+
 HERE = pathlib.Path(__file__).resolve().parent
 RECORDED = HERE / "recorded"
 # The commit of 0.6.0. What its manual shows keeps working, so its record also has the results of command lines.
@@ -70,6 +72,7 @@ class Places:
         shutil.copytree(HERE / "units", self.stored / "units")
         subprocess.run(["tar", "--extract", "--preserve-permissions", "--file", RECORDED / version / "stored.tar.xz"],
                        cwd=self.stored, check=True)
+        upgrade_profiles(self.stored, lambda line: self.programs.run(line, self.stored)[1])
 
     @contextlib.contextmanager
     def directory(self):

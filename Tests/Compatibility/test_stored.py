@@ -477,6 +477,7 @@ class RackAndBackupFiles(ShippedFiles):
     has_copied_backup_script = True
 
     def test_the_record_of_a_build_step_vouches_for_its_output(self):
+        self.run_line("sed -i 's/output: made/&, inputs: source/' depot/profiles/*/services/web.yaml")
         # The name of a step's directory depends on where the checkout is, so a build has to show the present name.
         self.run_line("""cd depot && mv out/.built/depot/debian-* ../step && imagegen build web1 &&
             step=$(echo out/.built/depot/debian-*) && rm -r $step && mv ../step $step""")

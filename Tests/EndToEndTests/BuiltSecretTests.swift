@@ -4,7 +4,8 @@ import Testing
 
 /// What `build` and `diff` do with a store that is encrypted, incomplete or another one.
 @Suite(.requires(.openSSH)) struct BuiltSecretTests {
-  private static let digests = "find . -type f -perm 600 -exec sha256sum {} + | sort"
+  private static let digests =
+    "find . -type f -perm 600 ! -name manifest.json ! -name SHA256SUMS -exec sha256sum {} + | sort"
   private static let verify =
     "for node in web vault; do (cd out/shop/$node && sha256sum --quiet -c SHA256SUMS); done"
   /// Makes the manifests those of a version that did not record where secrets come from.

@@ -1,5 +1,5 @@
-import Host
 import Encodings
+import Host
 import Requirements
 import Testing
 
@@ -107,7 +107,7 @@ import Testing
       let minted = try place.run("secrets", "unibus")
       #expect(minted.status == 0)
       for path in try place.files("secrets/unibus") where path != ".lock" {
-        let isPublic = path.hasSuffix(".crt") || path.hasSuffix(".pub")
+        let isPublic = path.hasSuffix(".crt") || path.hasSuffix(".pub") || path == ".gitignore"
         #expect(try place.mode("secrets/unibus/" + path) == (isPublic ? 0o644 : 0o600), "\(path)")
       }
       let open = try HostProgram.run(["find", place.secrets, "-type", "d", "-perm", "/077"])

@@ -31,6 +31,7 @@ import Testing
         release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
         networks: \(networks)
         secrets: {disk: {kind: password}}
+        \(isNixOS ? "inputs: {nixpkgs: {github: NixOS/nixpkgs, ref: nixos-25.11}}" : "")
         defaults: {firewall: true, access: {authorized-keys: [\(key)]}}
         """,
         "services/s.yaml": """

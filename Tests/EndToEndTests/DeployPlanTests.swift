@@ -125,12 +125,13 @@ import Testing
     try Workplace.with { place in
       let cluster = try Cluster(place)
       try cluster.answer(1, 2, 3, voters: 4)
-      let refused = try cluster.run("deploy etcd")
+      let refused = try cluster.run("deploy etcd --dry-run")
       #expect(refused.status == 1 && refused.text.contains("needs 3 of 4 voters"), "\(refused)")
       try cluster.write("out/.deploy/etcd/removed", "node04 other\nnode05\n")
-      #expect(try cluster.run("deploy etcd").status == 1, "only a voter of this group makes it smaller")
+      #expect(
+        try cluster.run("deploy etcd --dry-run").status == 1, "only a voter of this group makes it smaller")
       try cluster.write("out/.deploy/etcd/removed", "node04 other etcd\n")
-      #expect(try cluster.run("deploy etcd").status == 0)
+      #expect(try cluster.run("deploy etcd --dry-run").status == 0)
 
       try cluster.write("out/.deploy/etcd/last.json", #"{"nodes":[],"complete":false,"takenBack":true}"#)
       let resumed = try cluster.run("deploy etcd --resume")
@@ -163,7 +164,7 @@ import Testing
       #expect(resumed.status == 1 && resumed.text.contains("last.json is damaged"), "\(resumed)")
       #expect(resumed.text.contains("run `imagegen deploy etcd`"), "\(resumed)")
 
-      let plan = try cluster.run("deploy etcd")
+      let plan = try cluster.run("deploy etcd --dry-run")
       #expect(plan.status == 0 && plan.text.contains("RO045"), "\(plan)")
       let rollback = try cluster.run("rollback etcd --last")
       #expect(rollback.status == 0 && rollback.text.contains("RO045"), "\(rollback)")
@@ -172,7 +173,7 @@ import Testing
       #expect(try cluster.run("history etcd").status == 0)
       let removal = try #require(plan.text.split(separator: "`").first { $0.hasPrefix("rm ") })
       #expect(try HostProgram.run(["sh", "-c", String(removal)], directory: place.folder).status == 0)
-      let repaired = try cluster.run("deploy etcd")
+      let repaired = try cluster.run("deploy etcd --dry-run")
       #expect(repaired.status == 0 && !repaired.text.contains("RO045"), "\(repaired)")
     }
   }

@@ -24,6 +24,7 @@ struct SecretShop {
         networks: {lan: {cidr: 192.0.2.0/24}}
         authorities: {cluster: {}}
         secrets: {db: {kind: password}, disk: {kind: password, per: node}, mail: {kind: given}}
+        inputs: {nixpkgs: {github: NixOS/nixpkgs, ref: nixos-25.11}}
         defaults: {services: [app]}
         END
         cat >services/app.yaml <<'END'

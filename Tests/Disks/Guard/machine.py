@@ -40,6 +40,7 @@ def project(target, further=PARTITIONED + KEEP, name="backup", first=None, secon
     (path / "profiles/rack/nodes").mkdir(parents=True)
     (path / "profiles/rack/fleet.yaml").write_text(f"""fleet: {{schema: 1, name: rack, imagegen: 0.6.0}}
 release: {{version: 0.1.0, sequence: 1, epoch: 2026-01-01}}
+inputs: {{nixpkgs: {{github: NixOS/nixpkgs, ref: nixos-25.11}}}}
 {"secrets: {disk: {kind: password}}" * ("secret:" in layout + further)}
 networks: {{lan: {{cidr: 192.168.100.0/24, gateway: 192.168.100.1, dns: [192.168.100.1]}}}}
 defaults: {{target: {target}, outputs+: [netboot], access: {{authorized-keys: [{KEY}]}}}}

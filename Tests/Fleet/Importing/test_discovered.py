@@ -54,7 +54,9 @@ class Discovered(RackCase):
         self.deliver("pxe")
 
     def test_nixos_nodes_are_completed_from_another_host(self):
-        self.write("fleet.yaml", FLEET.replace('distribution: debian, version: "13"', 'nixos: "25.11"'))
+        pin = f"rev: {'6' * 40}, nar-hash: sha256-{'A' * 43}=, last-modified: 1779102034"
+        inputs = f"inputs:\n  nixpkgs: {{github: NixOS/nixpkgs, ref: nixos-25.11, {pin}}}\n  disko: {{github: nix-community/disko, {pin}}}\n"
+        self.write("fleet.yaml", FLEET.replace('distribution: debian, version: "13"', 'nixos: "25.11"') + inputs)
         self.deliver("server.invalid:pxe")
 
     def test_new_nodes_get_free_names_and_addresses_and_only_their_own_identities(self):

@@ -90,6 +90,7 @@ class Fleet:
                       "netboot": {"image": image}}
         fleet = {"fleet": {"schema": 1, "name": self.name, "imagegen": self.version, "formed": self.formed},
                  "release": {"version": "0.1.0", "sequence": 1, "epoch": "2026-01-01"},
+                 "inputs": {"nixpkgs": {"github": "NixOS/nixpkgs", "ref": "nixos-25.11"}},
                  "networks": {"lan": {"cidr": "10.9.0.0/16", "gateway": self.gateway, "dns": [self.dns]}},
                  "defaults": system | {"access": {"authorized-keys": [KEY]}}}
         if self.voters:

@@ -37,7 +37,7 @@ class Rollbacks(ServerCase):
         log = self.office.root / "state/publish.jsonl"
         log.unlink()
         log.mkdir()
-        self.assertIn("publish.jsonl", self.imagegen("boot rollback", status=3))
+        self.assertIn("publish.jsonl", self.imagegen("boot rollback"))
         self.assertEqual(self.edition(), "0")
 
 

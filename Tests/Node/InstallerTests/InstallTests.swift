@@ -1,7 +1,7 @@
 import Bundles
 import Digests
-import Host
 import Encodings
+import Host
 import InstallerCalls
 import Requirements
 import Testing
@@ -325,7 +325,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("root:x:0:0::/:/bin/sh\na:x:7:8::/:/x\n", "a:x:9:\n", "a", 7, 9),
+    ("root:x:0:0::/:/bin/sh\na:x:7:8::/:/x\n", "a:x:9:\n", "a", 7, 8),
     ("a:x:7:8::/:/x\na:x:1:1::/:/x\n", "", "a", 7, 8), ("a:x:7:8::/:/x", "#a:x:1:\n", "a", 7, 8),
     ("a:x:-7:8::/:/x\n", "", "a", -1, -1), ("a:x:7:8::/\n", "", "a", -1, -1), ("", "", "root", 0, 0),
   ]) func accountsAreRead(passwd: String, group: String, name: String, user: Int, number: Int) {

@@ -32,7 +32,7 @@ class BuiltNodeCase(unittest.TestCase):
     def write(self, name, text):
         (self.user.path / "profiles/shop" / name).write_text(text)
 
-    def configure(self, sequence, services, *, settings="", defaults="", more="networks: {lan: {cidr: 10.77.0.0/24}}"):
+    def configure(self, sequence, services, *, settings="", defaults="firewall: false", more="networks: {lan: {cidr: 10.77.0.0/24}}"):
         """Writes the profiles of a release, in which every service restarts."""
         for name, text in services.items():
             self.write(f"services/{name}.yaml", f"service: {name}\n{PROGRAM}command: [{{program: main}}, '{sequence}']\n{text}\n")

@@ -76,7 +76,7 @@ class PlainInstallation(BuildCase):
         self.assertNotIn("NX053", self.type("imagegen check site"))
         self.edit("nodes/intel.yaml", 'mac: "52:54:00:00:02:01"\naddresses: {lan: 192.168.100.21}\n', LINKS)
         self.assertRegex(self.type("imagegen check site"), r"intel.yaml:5:.*warning\[NX053\].*VLAN inner")
-        self.assertIn("NX053", self.type("imagegen secrets site; imagegen install intel --yes", 3))
+        self.assertIn("NX053", self.type("imagegen secrets site; imagegen install intel --dry-run", 3))
         self.edit("fleet.yaml", "networks:", "networks:\n  setup: {cidr: 192.168.7.0/24}")
         self.edit("nodes/intel.yaml", '02:01"', '02:01", addresses: {setup: 192.168.7.21}')
         self.append("site/nodes/intel.yaml", "access: {ssh: 192.168.7.21}")

@@ -188,11 +188,11 @@ import Testing
     #expect(file.text == ExpectedFlake.text)
   }
 
-  @Test func `Inputs are defaulted, unpinned ones are said and have no lock`() throws {
+  @Test func `disko is defaulted, and unpinned inputs are said and have no lock`() throws {
     var fleet = Fixture.fleet
     fleet.lock = nil
-    fleet.inputs = fleet.inputs.filter { $0.key.description == "plasmacloud" }
-    fleet.inputs[Fixture.name("plasmacloud").value]?.pin = nil
+    fleet.inputs = fleet.inputs.filter { $0.key.description != "disko" }
+    for name in fleet.inputs.keys { fleet.inputs[name]?.pin = nil }
     let checked = NixEmission.fleetFiles(for: fleet, nodes: nodes())
     #expect(checked.report.sorted.map(\.code.description) == ["NX004", "NX004", "NX004"])
     let paths = try #require(checked.value).map(\.path.description)

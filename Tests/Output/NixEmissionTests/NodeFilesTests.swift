@@ -338,6 +338,7 @@ import Testing
       codes({ node in
         node.links[0].addresses[0].network.block = nil
         node.hosts = []
+        node.unknownNeighbours = [UnknownNeighbour(node: Fixture.name("node02").value, network: nil)]
       }) == ["NX013", "NX013", "NX013"])
   }
 

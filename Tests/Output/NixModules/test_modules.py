@@ -90,7 +90,7 @@ class RunningMachine(FleetCase):
 
     def test_it_is_not_installed(self) -> None:
         self.imagegen("secrets parts")
-        self.assertIn("running has no disk in its profile", self.imagegen("install running --yes", 1))
+        self.assertIn("running has no disk in its profile", self.imagegen("install running --dry-run", 1))
         self.assertNotRegex((self.out / "RUNBOOK.md").read_text(), r"running.* --(arm|install)")
 
     def test_check_names_what_its_modules_lack(self) -> None:

@@ -62,7 +62,7 @@ import Testing
         for folder in ["", "/node01", "/node01/d", "/node01/d/e"] {
           #expect(try HostFile.status(site.fleet + folder)?.mode == 0o755)
         }
-        #expect(try HostFile.status(site.fleet + "/node01/manifest.json")?.mode == 0o644)
+        #expect(try HostFile.status(site.fleet + "/node01/manifest.json")?.mode == 0o600)
       }
     }
   }

@@ -13,6 +13,7 @@ import Testing
       release: {version: 1.0.0, sequence: 1, epoch: 2025-12-12}
       networks: {lan: {cidr: 10.1.0.0/24}}
       groups: {store: {service: store, voters: [node01, node02, node03]}}
+      inputs: {nixpkgs: {github: NixOS/nixpkgs, ref: nixos-25.11}}
       """,
       "own/services/store.yaml": """
       service: store

@@ -39,6 +39,7 @@ import Testing
     "tasks.NAME.environment", "tasks.NAME.example", "tasks.NAME.timeout",
     // `check` reads these. The examples of `state` and `target` change only the key beside them here.
     "sandbox.except.NAME.reason", "state", "state.NAME.size", "target", "target.systemd",
+    "safe-to-copy", "may-lose", "files.NAME.read-on-nixos",
   ]
 
   @Test(.requires(.git), arguments: nodes.keys.sorted())

@@ -4,7 +4,7 @@ import Digests
 
 /// A fleet that has what the examples of the key table refer to, and none of their values.
 struct KeyFleet {
-  static let debian = "target: {distribution: debian, version: \"13\"}\n"
+  static let debian = "target: {distribution: debian, version: \"13\"}\nfirewall: false\n"
   static let disk =
     "disk: {layout: lvm, device: /dev/disk/by-id/virtio-a, size: 400GiB, volumes: {root: 50GiB, data: 200GiB}}\n"
   static let publicKey =
@@ -89,7 +89,7 @@ struct KeyFleet {
     access: {authorized-keys: [\(publicKey)]}
     """,
     "base/roles/peer.yaml":
-      "role: peer\nmac: null\ntarget: {distribution: debian, version: '12'}\noutputs: [units]",
+      "role: peer\nmac: null\ntarget: {distribution: debian, version: '12'}\noutputs: [units]\nfirewall: false",
     "base/services/store.yaml": """
     service: store
     parameters: {replicas: {type: string, default: "2"}}
@@ -130,6 +130,11 @@ struct KeyFleet {
 
   private static let ownSource =
     "override: {store: {program: {server: {payload: null, sha256: null, source: app, executable: server}}}}"
+
+  private static let builtProgram = ownSource.replacing(
+    "server}}}}", with: "server, build: {command: [a], output: a}}}}}")
+  private static let builtFile =
+    "override: {store: {files: {config: {json: null, source: app, build: {command: [a], output: a}}}}}"
 
   private static let boxed: String = "services+: [box]"
 
@@ -330,10 +335,8 @@ struct KeyFleet {
     "container.entrypoint": boxed, "container.user": boxed, "container.capabilities": boxed,
     "container.init": boxed, "state.NAME.at": boxed,
     "program.NAME.source": ownSource, "program.NAME.exclude": ownSource,
-    "program.NAME.build": ownSource.replacing(
-      "server}}}}", with: "server, build: {command: [a], output: a}}}}}"),
-    "files.NAME.build":
-      "override: {store: {files: {config: {json: null, source: app, build: {command: [a], output: a}}}}}",
+    "program.NAME.build": builtProgram, "program.NAME.public": builtProgram,
+    "files.NAME.build": builtFile, "files.NAME.public": builtFile,
     "files.NAME.exclude": "override: {store: {files: {config: {json: null, source: app}}}}",
     "files.NAME.text": "override: {store: {files: {config: {json: null, text: a}}}}",
     "ports.NAME.udp": "override: {store: {join: {to: leader.admin}, setup: {port: admin}}}",

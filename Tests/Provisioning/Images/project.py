@@ -18,6 +18,7 @@ networks:
   lan: {cidr: 192.168.100.0/24, gateway: 192.168.100.1, dns: [192.168.100.1], names: hosts-file}
 secrets:
   disk: {kind: password, per: node}
+inputs: {nixpkgs: {github: NixOS/nixpkgs, ref: nixos-25.05}}
 """
 NODE = {
     "node": "web1",

@@ -5,7 +5,7 @@ import re
 
 import nixos
 import nixos_hosts
-from hosts import EQUIPPED
+from hosts import EQUIPPED, INPUTS
 from lab import NODES, LabCase, eventually
 from plans import WITHIN
 
@@ -35,7 +35,7 @@ class ModuleCase(LabCase):
 release: {{version: 0.1.0, sequence: 1, epoch: 2026-01-01}}
 networks: {{lan: {{cidr: 10.77.0.0/24}}}}
 defaults: {json.dumps(defaults)}
-""")
+{INPUTS}""")
         for node, address in cls.nodes.items():
             (lab.profiles / f"nodes/{node}.yaml").write_text(json.dumps(
                 {"node": node, "mac": f"52:54:00:00:00:{node[-2:]}", "addresses": {"lan": address}, "access": {"ssh": address}}))
@@ -111,7 +111,7 @@ class Units(ModuleCase):
         before = self.systems()
         self.write(*units("b"), service("new"))
         self.assertIn("restarts web.service  reloads proxy.service  stops old.service  does not restart guest.service  adds new.service",
-                      self.lab.run("imagegen deploy bare").replace("\n       ", "  "))
+                      self.lab.run("imagegen deploy bare --dry-run").replace("\n       ", "  "))
         self.assertEqual(self.systems(), before)
 
 

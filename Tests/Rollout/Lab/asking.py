@@ -109,12 +109,12 @@ class Asking(LabCase):
     def test_2_only_yes_changes_anything(self) -> None:
         self.release()
         for keys in ("\n", "yy\n", "\x04"):
-            self.assertIn("nothing was changed", self.asked().type(keys).end())
+            self.assertIn("nothing was changed", self.asked().type(keys).end(1))
         self.asked("exec imagegen deploy").type("\x03").end(-signal.SIGINT)
-        self.assertIn("~ /etc/systemd/system/web.service", self.asked("imagegen deploy >/dev/null").type("n\n").end())
-        for rest in ("--dry-run", "--offline", "--format json >/dev/null", "</dev/null"):
-            self.assertNotIn(QUESTION, Terminal(self.lab, f"imagegen deploy {rest}").end())
-        self.assertIn("~ /etc/systemd/system/web.service", self.lab.run("yes | imagegen deploy"))
+        self.assertIn("~ /etc/systemd/system/web.service", self.asked("imagegen deploy >/dev/null").type("n\n").end(1))
+        for rest, status in ("--dry-run", 0), ("--offline", 0), ("--format json >/dev/null", 1), ("</dev/null", 1):
+            self.assertNotIn(QUESTION, Terminal(self.lab, f"imagegen deploy {rest}").end(status))
+        self.assertIn("~ /etc/systemd/system/web.service", self.lab.run("yes | imagegen deploy", 1))
         self.assertEqual((self.lab.versions(), self.told()), (["0.1.0"] * 2, []))
 
     def test_3_a_plan_that_no_longer_holds_is_not_carried_out(self) -> None:

@@ -147,7 +147,7 @@ class Findings(Checkouts):
         self.assertEqual(self.reads("data-key"), key)
         said = self.by("one", "git push -q; git checkout -q @~2; git restore -s main -SW secrets; imagegen deploy shop --allow-downgrade", 1)
         self.follow("one", said, "secrets rename")
-        self.assertIn(f"renames storage to {old}", self.by("one", "imagegen deploy shop --allow-downgrade; git checkout -qf main; git clean -qfd"))
+        self.assertIn(f"renames storage to {old}", self.by("one", "imagegen deploy shop --allow-downgrade --dry-run; git checkout -qf main; git clean -qfd"))
 
         kept = f"find /etc/imagegen /var/lib/imagegen /run -type f -size -2 -exec sha256sum {{}} + | grep -c {self.reads('admin').split()[0]} || true"
         self.commit("one", "sed -i '/^  admin:/d' profiles/shop/services/app.yaml")

@@ -32,13 +32,13 @@ class Commits(LabCase):
         self.assertNotIn("sequence", lab.deploy())
         self.assert_runs(first + "+changes", "changed")
         other = """rm -rf ../other; git clone -q --depth 1 "file://$PWD" ../other; cp -a secrets ../other
-            cp profiles/shop/*.id ../other/profiles/shop; cd ../other; imagegen deploy shop"""
+            cp profiles/shop/*.id ../other/profiles/shop; cd ../other; imagegen deploy shop --dry-run"""
         self.assertIn("uncommitted changes of another checkout", lab.run(other, 1))
 
         self.commit("second", 2)
         lab.deploy()
         amended = self.commit("amended", 2, "--amend")
-        self.assertIn(amended, lab.run("imagegen deploy shop"))
+        self.assertIn(amended, lab.run("imagegen deploy shop --dry-run"))
         self.assertIn("a commit that this one does not include", lab.run(other, 1))
         lab.run("git reset -q --hard HEAD@{1}")
         third = self.commit("third", 2)

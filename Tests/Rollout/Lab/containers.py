@@ -334,9 +334,9 @@ class Password(HostCase):
         self.assertEqual((self.word(), known()), ("two", passwords[-1]))
         self.type(f"{offered[1]} --yes")
         self.assertIn("nothing to do", self.type("imagegen lab deploy shop --secrets-only --yes"))
-        plan = self.type(f"{replace}; imagegen lab deploy shop --secrets-only")
+        plan = self.type(f"{replace}; imagegen lab deploy shop --secrets-only --dry-run")
         self.assertIn("not yet: task store.accounts, which waits until this release runs on web1", plan)
-        self.assertRegex(self.type("imagegen lab deploy shop --secrets-only --format json"), r'"postponedTasks": ?\[\s*"store.accounts"\s*\]')
+        self.assertRegex(self.type("imagegen lab deploy shop --secrets-only --format json --dry-run"), r'"postponedTasks": ?\[\s*"store.accounts"\s*\]')
 
 
 class Guide(HostCase):

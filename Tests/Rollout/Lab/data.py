@@ -90,7 +90,7 @@ class Slips(DataCase):
     def test_5_the_operator_may_start_empty_and_go_back(self):
         self.lab.edit("services/notes.yaml", "tasks:\n.*\n", "")
         self.rename("notes", "memo", "web1")
-        plan = json.loads(self.lab.run("imagegen deploy web1 --start-empty --format json"))["plans"][0]["nodes"][0]
+        plan = json.loads(self.lab.run("imagegen deploy web1 --start-empty --format json --dry-run"))["plans"][0]["nodes"][0]
         self.assertEqual((plan["leftData"], plan["emptyData"]), (["/var/lib/notes"], ["/var/lib/memo"]))
         self.lab.follow(self.lab.deploy(status=1), "--start-empty")
         self.assertEqual(self.served("web1", "memo"), [])

@@ -68,7 +68,7 @@ class Basics(EtcdCase):
         # Without an election, node02 would be first.
         self.etcd.hand_over(NODES[self.leader()], SECOND)
         before, version = self.starts(), self.lab.release()
-        said = self.lab.follow(self.lab.run("imagegen deploy etcd"))
+        said = self.lab.follow(self.lab.run("imagegen deploy etcd", 1))
         self.assertEqual(re.findall(r"(\w+): (switches|has handed)", said)[-2:], [("node02", "has handed"), ("node02", "switches")])
         self.assertEqual(self.lab.versions(), [version] * 3)
         self.assert_all_restarted(before)
@@ -196,7 +196,7 @@ class Members(EtcdCase):
 
         lab.edit("fleet.yaml", "node03, node04]", "node03]")
         lab.hosts("off", "node04")
-        self.assertIn("will still count 4 voters", lab.run("imagegen remove etcd/node04"))
+        self.assertIn("will still count 4 voters", lab.run("imagegen remove etcd/node04 --dry-run"))
         lab.hosts("on", "node04")
         self.assertIn("node04 leaves the fleet", lab.run("imagegen remove etcd/node04 --yes"))
         lab.on("node04", "test ! -e /etc/imagegen -a ! -e /var/lib/imagegen -a ! -e /etc/systemd/system.control")

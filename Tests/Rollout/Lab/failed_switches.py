@@ -62,11 +62,11 @@ class Updates(SwitchCase):
         self.write_release("exit 1")
         self.assertNotIn("has failed on", self.assert_fails(f"it rolled back to release {self.version}"))
         self.assertEqual(self.lab.versions(), [self.version])
-        plan = self.lab.run("imagegen deploy tended")
+        plan = self.lab.run("imagegen deploy tended --dry-run")
         self.assertIn("this release has failed on node01", plan)
         self.assertIn("plain.service", self.lab.follow(plan, "history"))
         self.write_release("exec sleep 1d")
-        self.assertNotIn("has failed on", self.lab.run("imagegen deploy tended"))
+        self.assertNotIn("has failed on", self.lab.run("imagegen deploy tended --dry-run"))
 
     def test_a_release_that_is_refused_at_the_switch_never_starts(self):
         process = self.lab.on("node01", "systemctl show -P InvocationID plain")
@@ -104,13 +104,13 @@ class Updates(SwitchCase):
 
     def test_a_restart_that_fails_is_named_and_makes_a_reload_uncertain(self):
         self.write_release(config="second")
-        self.assertRegex(self.lab.run("imagegen deploy tended"), "reloads plain.service")
+        self.assertRegex(self.lab.run("imagegen deploy tended --dry-run"), "reloads plain.service")
         self.lab.on("node01", "touch /etc/broken")
         self.assert_fails(f"it still runs release {self.version}, as a restart has nothing to roll back", "restart plain tended")
         status = self.lab.run("imagegen status tended", 1)
         self.assertRegex(status, "(?s)restart failed.*node01 has failed to restart plain.service")
         self.assertNotIn("interrupted", status)
-        plan = self.lab.run("imagegen deploy tended")
+        plan = self.lab.run("imagegen deploy tended --dry-run")
         self.assertIn("restarts are not known", plan)
         self.assertNotIn("reloads plain.service", plan)
 

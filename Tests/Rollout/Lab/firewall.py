@@ -208,7 +208,7 @@ class Ufw(HostCase):
 
     def closed(self, script):
         self.on(script)
-        self.said = self.lab.run("imagegen deploy shop")
+        self.said = self.lab.run("imagegen deploy shop --dry-run")
         return sorted(map(int, re.findall(r"runs ufw, which closes tcp port (\d+)", self.said)))
 
     def test_the_plan_names_what_ufw_closes_until_the_help_is_followed(self):

@@ -172,7 +172,8 @@ class Hosts(SiteCase):
         said = lab.run(both)
         self.assertEqual([host_key(lab, node) in pins.read_text() for node in self.nodes], [True, False])
         self.assertIn(f"--pin web2={fingerprint}", said)
-        lab.run("\n".join(line for line in said.splitlines() if line.startswith("  ")))
+        # Without a terminal, the deploy pins the key and stops at its plan.
+        lab.run("\n".join(line for line in said.splitlines() if line.startswith("  ")), 1)
         self.assertIn(host_key(lab, "node02"), pins.read_text())
 
         lab.run("git rm -qr profiles; git commit -qm Again; git clean -qdfx")

@@ -114,7 +114,7 @@ class Rollouts(FlakeCase):
         with self.majority():
             lab.run("echo broken >flake.nix; imagegen rollback prod --yes; git checkout -q flake.nix")
         self.assertEqual(self.systems(), before)
-        self.assertIn("RO041", lab.run("imagegen deploy prod"))
+        self.assertIn("RO041", lab.run("imagegen deploy prod --dry-run"))
 
     def test_a_unit_that_no_profile_names_stops_the_rollout_at_the_first_node(self) -> None:
         for policy in ("", 'serviceConfig = { Restart = "always"; RestartSec = 10; };'):
@@ -140,14 +140,14 @@ class Rollouts(FlakeCase):
 
     def test_the_plan_says_what_a_switch_leaves_undone(self) -> None:
         self.commit('environment.etc.note.text = "new";', restarts=False)
-        said = self.lab.run("imagegen deploy prod")
+        said = self.lab.run("imagegen deploy prod --dry-run")
         self.assertEqual(said.count("its dry run restarts nothing"), 3)
         self.assertNotIn("--reboot", said)
         self.commit('boot.kernelParams = [ "quiet" ];')
-        said = self.lab.run("imagegen deploy prod")
+        said = self.lab.run("imagegen deploy prod --dry-run")
         self.assertIn("no node reboots unless you add --reboot needed", said)
         self.assertNotIn("restarts nothing", said)
-        self.assertNotIn("no node reboots", self.lab.run("imagegen deploy prod --reboot needed"))
+        self.assertNotIn("no node reboots", self.lab.run("imagegen deploy prod --reboot needed --dry-run"))
 
     def test_the_command_after_a_repair_includes_the_repaired_node(self) -> None:
         self.commit()
@@ -159,7 +159,7 @@ class Rollouts(FlakeCase):
 
 class Operators(FlakeCase):
     def test_a_second_operator_waits_for_the_lease_and_has_to_pull(self) -> None:
-        lab, other = self.lab, "cd ../other; imagegen deploy prod"
+        lab, other = self.lab, "cd ../other; imagegen deploy prod --dry-run"
         lab.run("git clone -q . ../other")
         commit = self.commit()
         first = lab.start("imagegen deploy prod --yes").until("all services ready").signal(signal.SIGSTOP)
@@ -294,7 +294,7 @@ class Refusals(FlakeCase):
         self.commit()
         self.lab.edit("nodes/node03.yaml", r"\Z", "configuration: node01\n")
         self.refused("a machine named node03, but its configuration is for node01")
-        self.lab.run("imagegen deploy prod --skip ND005; git reset -q --hard; sed -i s/x86_64/aarch64/ flake.nix")
+        self.lab.run("imagegen deploy prod --skip ND005 --dry-run; git reset -q --hard; sed -i s/x86_64/aarch64/ flake.nix")
         self.refused("architecture x86_64, but its configuration is for aarch64-linux")
 
     def test_an_existing_unit_is_misspelt(self) -> None:

@@ -53,7 +53,7 @@ class Checkouts(LabCase):
         return old
 
     def plan(self, options=""):
-        return json.loads(self.lab.run(f"imagegen deploy {self.lab.fleet} --format json {options}"))["plans"][0]
+        return json.loads(self.lab.run(f"imagegen deploy {self.lab.fleet} --format json {options} --dry-run"))["plans"][0]
 
     def traces(self):
         """Changes with every file of imagegen's on the nodes, also with one that came and went."""
@@ -172,7 +172,7 @@ class Values(Shop):
         self.assertIn("stale in this secret store: admin", self.other("imagegen status shop", 0))
 
         third = self.stored("admin")
-        said = self.lab.run("imagegen secrets restore admin")
+        said = self.lab.run("imagegen secrets restore admin", 1)
         self.assertRegex(said, "(?s)restores admin.*cost: admin")
         self.assertEqual(self.running("admin") | {self.stored("admin")}, {third})
         self.lab.follow(said)

@@ -26,7 +26,7 @@ class Jobs(LabCase):
 
     def test_restart_changes_only_the_named_service_on_the_named_nodes(self):
         app, store = self.processes("app"), self.processes("store")
-        self.lab.follow(self.lab.run("imagegen restart app node02"), "--yes")
+        self.lab.follow(self.lab.run("imagegen restart app node02", 1), "--yes")
         self.assertEqual([old != new for old, new in zip(app, self.processes("app"), strict=True)], [False, True, False])
         self.assertEqual(self.processes("store"), store)
 
@@ -80,7 +80,7 @@ class Jobs(LabCase):
         self.assertIn("hello\n", lab.run("imagegen run node02 say hello"))
         self.assertRegex(lab.run("imagegen logs store"), "node03.*open")
         self.assertIn("done", lab.run("imagegen history"))
-        plan = json.loads(lab.run("imagegen rollback shop --last --format json"))["plans"][0]
+        plan = json.loads(lab.run("imagegen rollback shop --last --format json --dry-run"))["plans"][0]
         self.assertEqual(len(plan["waves"]), 3)
         lab.run("imagegen rollback shop --last --yes")
         self.assertEqual(lab.versions(), before)

@@ -47,6 +47,10 @@ def figure(name, value):
     print(f"\nfigure: {name} {value}", flush=True)
 
 
+# The status of an offered command: 1 if it lacks `--yes` and so only shows its changes, and otherwise 0.
+AS_CONFIRMED = -1000
+
+
 class Command:
     """A shell command of the operator, started in the background."""
 
@@ -79,6 +83,8 @@ class Command:
         said = self.log.read_text()
         if os.environ.get("VERBOSE"):
             print(f"\n$ {self.line}\n{said}", file=sys.stderr)
+        if status == AS_CONFIRMED:
+            status = int("nothing was changed" in said and "--dry-run" not in self.line)
         assert status in (None, self.process.returncode), f"{self.line}: status {self.process.returncode}\n{said}"
         return said
 
@@ -176,7 +182,7 @@ class Lab:
 
     def follow(self, said, word="imagegen"):
         """Runs the first command with this word that a message offers."""
-        return self.run(offered_command(said, word))
+        return self.run(offered_command(said, word), AS_CONFIRMED)
 
     def edit(self, file, old, new):
         path = self.profiles / file
@@ -202,7 +208,7 @@ class Lab:
         command = re.search(r"^imagegen deploy .*(\n  --pin .*)+", said, re.MULTILINE)
         for node in nodes or self.nodes:
             assert command and f"--pin {node}={self.fingerprint(node)}" in command[0], said
-        return self.run(command[0])
+        return self.run(command[0], AS_CONFIRMED)
 
     def wait_until_well(self):
         """Until `status` finds every node ready, with the files of its release."""

@@ -94,7 +94,7 @@ class Guards(LabCase):
     def test_the_plan_has_every_step_and_writes_nothing(self):
         self.machine()
         for disk in ("/dev/vdb", "new", "/dev/disk/by-id/virtio-new --yes --dry-run"):
-            said = self.replace(disk)
+            said = self.replace(disk, int("--dry-run" not in disk))
             self.assertRegex(said, re.compile("replaces disk second.*mark it as a disk of bare/node01.*1 bios, 2 ESP, 3 raid.*/boot-second"
                                               ".*GRUB for BIOS.*boot entry.*partition 3 to array data.*nothing was changed", re.DOTALL))
         self.assertEqual(self.lab.on(NODE, "stat -c %b /dev/vdb"), "0")
@@ -139,7 +139,7 @@ class Guards(LabCase):
             subprocess.run(["cp", file.name, self.lab.hosts.root(NODE) + "/dev/vdb"], check=True)
         self.assertIn("is a member of array data", self.replace("vdb", 1))
         self.lab.on(NODE, f"echo {guid} >/var/lib/imagegen-os/replacing/second")
-        said = self.replace("vdb")
+        said = self.replace("vdb", 1)
         self.assertIn("goes on to replace disk second", said)
         self.assertNotRegex(said, "erase|create the partitions")
         self.assertIn("is a member of array data", self.replace("vda", 1))

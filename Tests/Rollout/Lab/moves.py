@@ -27,7 +27,7 @@ class MovingCase(LabCase):
         self.lab.next_version()
 
     def plan(self, nodes="moving", status=0):
-        return " ".join(self.lab.run(f"imagegen deploy {nodes}", status).split())
+        return " ".join(self.lab.run(f"imagegen deploy {nodes} --dry-run", status).split())
 
     def assert_order(self, said, nodes):
         self.assertEqual(re.findall(r"step \d of \d: (.*)", said), nodes.split(), said)
@@ -126,7 +126,7 @@ class Addresses(MovingCase):
 
     def test_3_a_rollback_to_an_address_that_is_gone_is_warned_of(self):
         self.lab.run("imagegen run web1 -c 'ip address del 10.77.0.21/24 dev eth0'")
-        self.assertIn("warning[RO161]: web1 does not have address 10.77.0.21", self.lab.run("imagegen rollback moving --last"))
+        self.assertIn("warning[RO161]: web1 does not have address 10.77.0.21", self.lab.run("imagegen rollback moving --last --dry-run"))
 
     def test_4_nodes_without_a_record_keep_their_address_and_refuse_another(self):
         for node in SERVERS:

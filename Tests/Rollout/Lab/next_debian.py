@@ -44,7 +44,7 @@ class NextDebian(LabCase):
         lab.run(system)
         warning = re.search(r"```text\n(.*)", section)[1]
         self.assertIn(warning, lab.run("imagegen status --fail-on warning", 1))
-        self.assertIn(warning, lab.run("imagegen deploy db1"))
+        self.assertIn(warning, lab.run("imagegen deploy db1 --dry-run"))
         self.sql("insert into orders values (1001, 'after the dump')")
         rows = self.sql(ROWS)
 

@@ -3,6 +3,7 @@
 import etcd
 import nixos_hosts
 import passwords
+from hosts import INPUTS
 from lab import NODES
 from plans import WITHIN
 
@@ -24,6 +25,7 @@ class NixOSCase(etcd.EtcdCase):
         lab.edit("fleet.yaml", "target: .*", f'target: {{nixos: "25.11"}}\n  access: {{authorized-keys: [{key}]}}')
         lab.edit("fleet.yaml", "  mode:", "  disk: {layout: single-ext4, device: /dev/vda, size: 50GiB, volumes: {root: rest}}\n  mode:")
         lab.edit("fleet.yaml", "firewall: false", "firewall: true")
+        lab.edit("fleet.yaml", r"\Z", INPUTS)
         lab.edit("nodes/node03.yaml", "user: root", "user: admin7")
         # NixOS restarts nothing for another description.
         lab.restarting = 'auto-compaction-retention: .*', 'auto-compaction-retention: "1{}"'

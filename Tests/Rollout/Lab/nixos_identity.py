@@ -5,7 +5,7 @@ import re
 
 import nixos
 import nixos_hosts
-from hosts import EQUIPPED
+from hosts import EQUIPPED, INPUTS
 from lab import NODES, LabCase, eventually
 
 NODE = "node01"
@@ -37,7 +37,7 @@ class SingleNodeCase(LabCase):
 release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
 networks: {lan: {cidr: 10.77.0.0/24}}
 secrets: {token: {kind: password}}
-""")
+""" + INPUTS)
         cls.write_node()
         cls.write_module()
         nixos.install(lab)

@@ -3,7 +3,7 @@
 import nixos
 import nixos_hosts
 import runbook
-from hosts import EQUIPPED
+from hosts import EQUIPPED, INPUTS
 from lab import NODES, LabCase
 
 OWN_NODES = {f"node0{number}": f"192.168.100.1{number}" for number in (1, 2, 3)}
@@ -24,6 +24,8 @@ class AsItIs(LabCase):
     def test_the_runbook_verifies_updates_and_rolls_back(self):
         lab = self.lab
         page = lab.project / "out/plasmacloud/RUNBOOK.md"
+        # The lab cannot reach the servers that a missing lock would be written from.
+        lab.edit("fleet.yaml", r"inputs:\n(  .*\n)+", INPUTS)
         lab.run("imagegen secrets plasmacloud && imagegen build plasmacloud")
         runbook.replace_key(page, lab.profiles / "fleet.yaml", lab.directory / "operator.pub")
         nixos.install(lab)
@@ -49,7 +51,7 @@ class Runbook(LabCase):
 
     def test_every_command_of_the_runbook_works_and_a_member_leaves(self):
         lab = self.lab
-        lab.edit("fleet.yaml", "target: .*", f'target: {{distribution: debian, version: "{self.debian}"}}')
+        lab.edit("fleet.yaml", "target: .*", f'target: {{distribution: debian, version: "{self.debian}"}}\n  firewall: false')
         lab.edit("fleet.yaml", "lan: .*", "lan: {cidr: 10.77.0.0/24, names: hosts-file}")
         lab.edit("fleet.yaml", "packages: .*", "packages: [curl]")
         lab.edit("fleet.yaml", r"ssh-ed25519 \S+ operator@example", (lab.directory / "operator.pub").read_text().strip())

@@ -3,7 +3,8 @@
 import signal
 
 import nixos_hosts
-from hosts import EQUIPPED
+import yaml
+from hosts import EQUIPPED, INPUTS
 from lab import offered_command
 from rack_case import INSTALL, RackCase, addresses
 from rack_machine import Machine
@@ -40,6 +41,7 @@ class NixOSRackCase(RackCase):
         defaults = self.settings["defaults"]
         del defaults["packages"], defaults["outputs+"]
         defaults["target"] = {"nixos": "25.11"}
+        self.settings |= yaml.safe_load(INPUTS)
         for profile in self.profiles.values():
             profile["disk"]["device"] = f"/dev/disk/by-id/virtio-{profile['disk']['serial']}"
 

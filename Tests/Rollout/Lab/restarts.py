@@ -169,7 +169,7 @@ class Changes(OneHost):
         lab.run(f"imagegen secrets {lab.fleet}")
         said = {
             "diff": json.loads(lab.run(f"imagegen diff {NODE} --format json 2>/dev/null"))["nodes"][0]["restarts"],
-            "deploy": json.loads(lab.run(f"imagegen deploy {NODE} --format json 2>/dev/null"))["plans"][0]["nodes"][0]["restarts"],
+            "deploy": json.loads(lab.run(f"imagegen deploy {NODE} --format json --dry-run 2>/dev/null"))["plans"][0]["nodes"][0]["restarts"],
             "plan": json.loads(self.installer("plan", "--json"))["restart"]}
         before = self.invocations(fleet.names)
         self.again("install", "--skip ND035 || [ $? = 50 ]")
@@ -215,7 +215,7 @@ class Order(OneHost):
         self.assertIn("waiting for slow.service (it is stopping)", said)
 
     def test_a_service_that_answers_wrongly_is_named_with_its_answer(self):
-        self.write({"web": shell("exec /usr/bin/python3 -m http.server 8080", "one", ports={"http": {"tcp": 8080}},
+        self.write({"web": shell("exec /usr/bin/python3 -m http.server 8080", "one", ports={"http": {"tcp": 8080, "from": "clients"}},
                                  health={"ready": {"http": "http", "path": "/up"}})})
         status, said = self.install("--timeout 8")
         self.assertEqual(status, 40, said)

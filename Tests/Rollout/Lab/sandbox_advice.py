@@ -147,7 +147,8 @@ class Files(AdviceCase):
         self.assertNotIn("drill", self.fail_to_start("broken", shell_service("exit 3", user="broken", sandbox={"preset": "none"})))
 
     def test_a_service_that_is_not_ready_points_to_the_drill_only_if_it_does_not_answer(self):
-        keys = {"ports": {"http": {"tcp": 8099}}, "start": {"timeout": "5s"}, "health": {"ready": {"http": "http", "path": "/missing"}}}
+        keys = {"ports": {"http": {"tcp": 8099, "from": "clients"}}, "start": {"timeout": "5s"},
+                "health": {"ready": {"http": "http", "path": "/missing"}}}
         self.assertIn("`imagegen lab drill sandbox`", self.fail_to_start("silent", python_service("", **keys)))
         server = "import http.server as web; web.HTTPServer(('', 8099), web.SimpleHTTPRequestHandler).serve_forever()"
         output = self.fail_to_start("answering", python_service(server, **keys))

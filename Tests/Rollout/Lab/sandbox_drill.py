@@ -96,7 +96,8 @@ class Programs(SandboxCase):
     def test_4_a_service_that_runs_but_is_not_healthy_is_cured(self):
         code = ("try:\n    os.nice(1)\n    server = socket.create_server(('', 8000))\n"
                 "except OSError:\n    pass")
-        self.describe({"quiet": python_service(code, ports={"http": {"tcp": 8000}}, health={"ready": {"tcp": "http"}, "steady": "1s"})})
+        self.describe({"quiet": python_service(code, ports={"http": {"tcp": 8000, "from": "clients"}},
+                                               health={"ready": {"tcp": "http"}, "steady": "1s"})})
         result = self.drill()["quiet"]
         self.assertEqual(exceptions(result), {"SystemCallFilter+": "@resources"})
         self.paste({"quiet": result["yaml"]})

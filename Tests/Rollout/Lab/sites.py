@@ -6,7 +6,7 @@ import re
 import shlex
 import signal
 
-from hosts import EQUIPPED
+from hosts import EQUIPPED, INPUTS
 from lab import LabCase, eventually, figure
 
 FIRST, SECOND = "10.77.0.11", "10.77.0.12"
@@ -76,7 +76,7 @@ class RateLimit(SiteCase):
         lab.deploy()
         version = lab.release("app")
         lab.edit("services/app.yaml", "\ncommand:", "\nunit: {Service: {ExecStartPre: /bin/sleep 15}}\ncommand:")
-        lab.run(f"{STATUS} || true; imagegen deploy shop")
+        lab.run(f"{STATUS} || true; imagegen deploy shop --dry-run")
         # The operator's other connections use up what is left.
         lab.run(f"for _ in 1 2 3 4 5 6; do ssh-keyscan -t ed25519 {FIRST} || exit 0; done; exit 1")
         logins = "journalctl --sync; journalctl -u ssh | grep -c Accepted"
@@ -225,7 +225,7 @@ class Settings(SiteCase):
         self.assertIn("has a different key for node01", lab.run("imagegen deploy shop", 1))
         lab.run(f"ssh-keyscan -H -t rsa {FIRST} >~/.ssh/known_hosts")
         self.assertRegex(lab.run("imagegen deploy shop", 1), "(?s)has the same key for node01.*--pin node01=" + re.escape(rsa))
-        lab.run(f"imagegen deploy shop --pin node01={rsa}")
+        lab.run(f"imagegen deploy shop --pin node01={rsa} --dry-run")
         self.configure(system="HostKeyAlgorithms ecdsa-sha2-nistp256,rsa-sha2-512\n")
         self.answers()
 
@@ -262,6 +262,7 @@ class Installation(SiteCase):
         lab = self.lab
         lab.edit("fleet.yaml", "target: .*", """target: {nixos: "25.11"}
   disk: {layout: single-ext4, firmware: both, device: /dev/vda, size: 50GiB, volumes: {root: rest}}""")
+        lab.edit("fleet.yaml", r"\Z", INPUTS)
         self.profile(f"port: 2200, jump: {SECOND}, authorized-keys: [{(lab.directory / 'operator.pub').read_text().strip()}]")
         lab.edit("nodes/node01.yaml", "access:", "mac: 52:54:00:00:01:01\naccess:")
         self.sshd("node01", f"1i AllowUsers *@{SECOND}")

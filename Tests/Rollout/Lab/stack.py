@@ -8,7 +8,7 @@ import tempfile
 from collections.abc import Callable
 
 from hosts import DEBIAN, retarget
-from lab import ROOT, Command, offered_command
+from lab import AS_CONFIRMED, ROOT, Command, offered_command
 
 
 class Stack:
@@ -55,7 +55,7 @@ class Stack:
         """Takes the last rollout back."""
         return self.type(f"imagegen lab rollback {self.fleet} --last --yes", status)
 
-    def follow(self, said: str, word: str = "imagegen", status: int | None = 0) -> str:
+    def follow(self, said: str, word: str = "imagegen", status: int | None = AS_CONFIRMED) -> str:
         """Types the first command with this word that a message offers."""
         return self.type(offered_command(said, word), status)
 

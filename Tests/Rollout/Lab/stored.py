@@ -26,7 +26,7 @@ class Debian(LabCase):
             cp -a --remove-destination $LAB/desk-host/. $root; cp "${{IMAGEGEN%/*}}/imagegen-install" $root/usr/local/bin""")
         lab.on(NODE, "chown app: /etc/app/token.conf; pwconv; grpconv")
         lab.power_cycle(NODE)
-        lab.run(f"imagegen deploy desk --secrets-only --pin {NODE}={lab.fingerprint(NODE)}")
+        lab.run(f"imagegen deploy desk --secrets-only --pin {NODE}={lab.fingerprint(NODE)} --dry-run")
 
     def token(self):
         return self.lab.on(NODE, "cat /etc/app/token.conf")

@@ -92,16 +92,16 @@ file = open('/var/{lock}/lock', 'w'); fcntl.lockf(file, fcntl.LOCK_EX); open('/r
     def test_3_the_plan_warns_of_netplan_beside_networkd(self):
         self.on("netplan set ethernets.spare.dhcp4=true")
         self.lab.next_version()
-        self.assertNotIn("RO125", self.lab.run("imagegen deploy tended"))
+        self.assertNotIn("RO125", self.lab.run("imagegen deploy tended --dry-run"))
         settings = 'networkd: true\nmac: "52:54:00:00:01:01"\n'
         self.release("nodes/node01.yaml", "services:", settings + "services:")
         self.addCleanup(self.release, "nodes/node01.yaml", settings, "")
-        said = self.lab.run("imagegen deploy tended")
+        said = self.lab.run("imagegen deploy tended --dry-run")
         self.assertIn("warning[RO125]", said)
         self.lab.follow(said, "systemctl enable")
         self.on("systemctl is-enabled systemd-networkd; systemctl disable systemd-networkd")
         self.on("rm " + re.search(r"/etc/netplan/\S+\.yaml", said)[0])
-        self.assertNotIn("RO125", self.lab.run("imagegen deploy tended"))
+        self.assertNotIn("RO125", self.lab.run("imagegen deploy tended --dry-run"))
 
     def test_4_a_failed_job_stays_failed_without_the_journal(self):
         self.assertJob("never")

@@ -83,7 +83,7 @@ class Deployed(etcd.EtcdCase):
 
     def test_1_the_plan_knows_the_restarts_and_leaves_the_installer(self):
         self.lab.release()
-        plan = json.loads(self.lab.run("imagegen deploy etcd --format json"))["plans"][0]
+        plan = json.loads(self.lab.run("imagegen deploy etcd --format json --dry-run"))["plans"][0]
         self.assertEqual([(node["restartsKnown"], "etcd.service" in node["restarts"]) for node in plan["nodes"]], [(True, True)] * 3)
         self.assertIn("etcd", self.lab.run("imagegen logs -n 3"))
         self.assertEqual(self.lab.run("imagegen run node01 -c 'cat /etc/imagegen/secrets/*peers.key >&2'").strip(), "[secret]")

@@ -5,7 +5,7 @@ import json
 import urllib.parse
 
 import nixos_hosts
-from hosts import DEBIAN, EQUIPPED
+from hosts import DEBIAN, EQUIPPED, INPUTS
 from lab import NODES, LabCase, eventually
 
 NODE = "node01"
@@ -36,7 +36,7 @@ secrets:
   db: {{kind: password, per: node}}
   site: {{kind: given-certificate, names: [shop.example.org, "*.shop.example.org", 192.0.2.1]}}
 defaults: {json.dumps(defaults)}
-""")
+{INPUTS if "nixos" in defaults["target"] else ""}""")
         app = {
             "unit-name": cls.unit, "user": "app",
             "credentials": {"mail": {"secret": "mail"}, "db": {"secret": "db"}, "site": {"certificate": "site"}},
@@ -97,7 +97,7 @@ defaults: {json.dumps(defaults)}
 
     def renew(self):
         self.supply("next " + self.value)
-        self.lab.run("imagegen diff bare; imagegen deploy bare --secrets-only; imagegen deploy bare --format json")
+        self.lab.run("imagegen diff bare; imagegen deploy bare --secrets-only --dry-run; imagegen deploy bare --format json --dry-run")
         self.lab.deploy("--secrets-only")
         self.assert_arrived()
 

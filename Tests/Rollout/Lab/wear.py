@@ -75,7 +75,7 @@ class Wear(LabCase):
     def test_5_a_port_is_free_only_if_the_plan_stops_its_unit(self):
         self.on("tee /lib/systemd/system/{first,second,hosts}.service; systemctl daemon-reload", text=LISTENER)
         (self.lab.profiles / "services/web.yaml").write_text(
-            "service: web\nexisting-unit: first\nports: {http: {tcp: 8000}}\nhealth: {ready: {tcp: http}, steady: 1s}\n")
+            "service: web\nexisting-unit: first\nports: {http: {tcp: 8000, from: clients}}\nhealth: {ready: {tcp: http}, steady: 1s}\n")
         self.release("nodes/node01.yaml", "plain", "plain, web")
         self.lab.deploy()
         self.release("services/web.yaml", "first", "second")

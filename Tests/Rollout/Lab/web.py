@@ -223,4 +223,4 @@ class Causes(ShopCase):
                                     ("6.1.0-9-amd64", "6.1.27-2", True), ("6.1.0-9-amd64", "6.1.27-1", False),
                                     ("6.1.0-10-amd64", "6.1.38-1", True)):
             self.lab.on("web1", f"cat >/boot/vmlinuz-{name}", text=f"MZ\0{name} (builder) #1 SMP Debian {build}\0")
-            self.assertEqual("nothing to do" not in self.lab.run("imagegen deploy shop --reboot needed"), is_due, (name, build))
+            self.assertEqual("nothing to do" not in self.lab.run("imagegen deploy shop --reboot needed --dry-run"), is_due, (name, build))

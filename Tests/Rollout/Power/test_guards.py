@@ -108,7 +108,7 @@ class Consent(PowerCase):
         self.power("on n1 --boot network --yes", 2)
         self.assertIn("no BMC for n2", self.power("on n1 n2 --yes", 1))
         self.assertEqual(bmc.requests, [])
-        self.assertIn("nothing was changed", self.power("on rack"))
+        self.assertIn("nothing was changed", self.power("on rack", 1))
         self.assertIn("switch on", self.power("on n1 --yes --dry-run"))
         self.assertEqual(server.signals, [])
 

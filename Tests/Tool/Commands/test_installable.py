@@ -26,6 +26,7 @@ class Installable(ProjectCase):
 
     def test_nodes_that_do_not_install_debian_from_the_network_get_no_warning(self):
         debian = 'distribution: debian, version: "13"'
+        self.edit("fleet.yaml", "defaults:", "inputs: {nixpkgs: {github: NixOS/nixpkgs, ref: nixos-25.11}}\ndefaults:")
         for file, old, new in [("nodes/n1.yaml", "outputs+", "# outputs+"), ("fleet.yaml", debian, 'nixos: "25.11"'),
                                ("fleet.yaml", debian, 'distribution: ubuntu, version: "24.04"')]:
             self.edit(file, old, new)

@@ -12,7 +12,7 @@ class UndeclaredNames(ProjectCase):
         self.edit("nodes/node01.yaml", "addresses:", "services+: [worker]\naddresses:")
         for reference, key, declaration in [
             ("{file: settings}", "files", "{settings: {json: {level: info}}}"),
-            ("{port: api}", "ports", "{api: {tcp: 9090, from: local}}"),
+            ("{port: api}", "ports", "{api: {tcp: 9090, from: clients}}"),
         ]:
             command = f"command: [{{program: main}}, {reference}]"
             self.assertIn(f"declare it under `{key}` in the service", self.check_worker(command, 1))

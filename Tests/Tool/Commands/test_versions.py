@@ -58,7 +58,7 @@ class NewErrors(ProjectCase):
     MISTAKES = (
         ("PR102", {"services/app.yaml": "environment: {PASSWORD: {secret: token}}"}),
         ("FL041", {"services/app.yaml": "environment: {URLS: 'http://a.example/ http://me:hunter2hunter2@b.example/'}"}),
-        ("PR144", {"services/app.yaml": "instances: [a, b]\nstate: {data: 1MiB}\nenvironment: {DATA: {state: data}}"}),
+        ("PR144", {"services/app.yaml": "instances: [a, b]\nstate: {data: 1MiB}\nenvironment: {DATA: {state: data}}\nuser: root"}),
         ("PR170", {"services/app.yaml": "sandbox: {except: {PrivateTmp: {value: no, reason: shares /tmp}}}"}),
         ("SY013", {"services/app.yaml": "unit: {Service: {MemoryMax: 150%}}"}),
         ("PR147", {"fleet.yaml": "  packages: [curl]", "nodes/node01.yaml": "packages: [wget]"}),
@@ -67,6 +67,13 @@ class NewErrors(ProjectCase):
         ("PR150", {"services/copy.yaml": 'service: copy\nfiles: {script: {path: /etc/b.sh, text: "#!/bin/bash\\n# backup.sh save [--anew] | restore\\n"}}',
                    "nodes/node01.yaml": "services+: [copy]"}),
         ("PR153", {"services/backup.yaml": BACKUP, "services/agent.yaml": AGENT, "nodes/node01.yaml": "services+: [agent, backup]"}),
+        ("PR143", {"services/app.yaml": "state: {data: 1MiB}"}),
+        ("PR145", {"services/backup.yaml": BACKUP.replace("STOP: agent.service", ""), "services/db.yaml": "service: db\nexisting-unit: db",
+                   "nodes/node01.yaml": "services+: [db, backup]"}),
+        ("FL114", {"services/app.yaml": "ports: {http: {tcp: 8000, from: [peers]}}"}),
+        ("DK028", {"nodes/node01.yaml": "disk: {layout: lvm, serial: a, size: 20GiB, volumes: {root: rest}, encryption: {secret: token},\n"
+                                        "  disks: {data: {serial: b, size: 20GiB, volumes: {data: rest}}}}"}),
+        ("PR151", {"services/backup.yaml": BACKUP, "nodes/node01.yaml": "services+: [backup]"}),
     )
     COMMANDS = ("status shop", "logs shop", "history shop", "ssh node01 true", "run node01 app.say", "restart app shop --dry-run",
                 "rollback shop --dry-run", "deploy shop --secrets-only --dry-run", "secrets shop", "secrets shop --check",

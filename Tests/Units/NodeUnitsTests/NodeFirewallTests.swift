@@ -63,11 +63,11 @@ import Testing
     #expect(NodeUnits.units(for: node).value?.contains { $0.name == "imagegen-firewall.service" } == false)
   }
 
-  @Test func `peers of a node without addresses are not shut out`() throws {
+  @Test func `a node without addresses closes the ports of its peers`() throws {
     var node = try node()
     node.links = []
     let firewall = try #require(NodeFirewall(node))
-    #expect(firewall.lines.contains { $0.contains("dport { 9100 } drop") })
-    #expect(firewall.access.report.diagnostics.map(\.code.description) == ["NX013"])
+    #expect(!firewall.lines.contains { $0.contains("dport") && $0.hasSuffix("accept") })
+    #expect(firewall.lines.contains { $0.contains("9100") && $0.hasSuffix("drop") })
   }
 }

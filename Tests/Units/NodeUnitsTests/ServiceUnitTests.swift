@@ -34,7 +34,6 @@ import Testing
         WorkingDirectory=/opt/unibus
         EnvironmentFile=/opt/unibus/cluster.env
         User=unibus
-        Group=unibus
         LoadCredential=tls.key:/etc/nixos/secrets/node01.key
         Restart=always
         RestartSec=5s

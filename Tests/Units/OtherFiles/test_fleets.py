@@ -19,7 +19,7 @@ defaults:
 WEB = "profiles/shop/services/web.yaml"
 UNIT_WARNING = "unit: {Service: {KillMode: none}}\n"
 DISK_WARNING = "disk: {layout: lvm, device: /dev/sda, size: 40GiB, volumes: {root: rest}}\n"
-PROFILE_WARNING = "ports: {admin: {tcp: 9000, from: [peers]}}\n"
+PROFILE_WARNING = "environment: {HOST: '{address}'}\n"
 
 
 def service(name, lines=""):
@@ -62,7 +62,7 @@ class WholeFleets(FleetCase):
         self.write(fleet(UNIT_WARNING + PROFILE_WARNING))
         findings = self.lint("--all")
         self.assertEqual([(finding["code"], finding["file"], finding["line"]) for finding in findings],
-                         [("LC012", WEB, 4), ("FL114", WEB, 5)])
+                         [("LC012", WEB, 4), ("PR051", WEB, 5)])
         self.assertEqual(findings[0]["nodes"], ["n0001", "n0002", "n0003"])
         self.assertEqual(self.lint("--node", "shop"), findings)
         for command in (["lint", "--all"], ["check"]):
@@ -169,17 +169,17 @@ class AcceptedFindings(FleetCase):
     def test_options_filter_findings_about_profiles(self):
         for nodes in (["--all"], ["--node", "n0001"]):
             self.assertEqual(self.codes(*nodes, "--select", "LC,GR"), ["LC012"])
-            self.assertEqual(self.codes(*nodes, "--select", "FL"), ["FL114"])
-            self.assertEqual(self.codes(*nodes, "--ignore", "FL114,LC012"), [])
+            self.assertEqual(self.codes(*nodes, "--select", "PR"), ["PR051"])
+            self.assertEqual(self.codes(*nodes, "--ignore", "PR051,LC012"), [])
 
     def test_an_accepted_warning_is_silent_in_other_commands(self):
         commands = ["lint --all", "check", "build --all", "publish --all --to pxe --dry-run"]
         for command in commands:
             result = self.imagegen(*command.split())
-            self.assertIn("FL114", result.stdout + result.stderr, command)
+            self.assertIn("PR051", result.stdout + result.stderr, command)
         self.run_with_status(1, "check", "--fail-on", "warning")
         self.run_with_status(0, "lint", "--all", "--baseline", "known.json", "--write-baseline")
-        for settings in ("ignore: [FL114, LC]", "severity: {FL114: off, LC012: off}", f"ignore-in: {{{WEB}: [all]}}", "baseline: known.json"):
+        for settings in ("ignore: [PR051, LC]", "severity: {PR051: off, LC012: off}", f"ignore-in: {{{WEB}: [all]}}", "baseline: known.json"):
             self.configure(settings)
             self.run_with_status(0, "check", "--fail-on", "note")
             for command in commands:
@@ -187,13 +187,13 @@ class AcceptedFindings(FleetCase):
                 self.assertNotIn("warning", result.stdout + result.stderr, (settings, command))
 
     def test_settings_never_make_other_commands_fail(self):
-        for settings in ("select: [GR]", "fail-on: warning", "severity: {FL114: error}", "ignroe: [FL114]", "baseline: absent.json"):
+        for settings in ("select: [GR]", "fail-on: warning", "severity: {PR051: error}", "ignroe: [PR051]", "baseline: absent.json"):
             self.configure(settings)
             for command in ("check", "build"):
-                self.assertIn("warning[FL114]", self.run_with_status(0, command), settings)
+                self.assertIn("warning[PR051]", self.run_with_status(0, command), settings)
 
     def test_a_mistake_in_the_settings_is_reported(self):
-        self.configure("ignroe: [FL114]")
+        self.configure("ignroe: [PR051]")
         self.assertRegex(self.run_with_status(0, "check"), r"\.imagegen\.yaml:1:\d+: warning")
         self.assertRegex(self.run_with_status(1, "lint", "--all"), r"\.imagegen\.yaml:1:\d+: error")
 

@@ -20,7 +20,7 @@ class Sources(ReviewCase):
     files: ClassVar = {
         "app/server.py": "#!/usr/bin/python3\n",
         "profiles/shop/fleet.yaml": "fleet: {schema: 1, name: shop, imagegen: 0.6.0}\nrelease: {from: git}\nnetworks: {lan: {cidr: 10.1.0.0/24}}\n"
-                                    "defaults: {target: {distribution: debian, version: '12'}}\n",
+                                    "defaults: {target: {distribution: debian, version: '12'}, firewall: false}\n",
         SERVICE: "service: shop\nprogram: {server: {source: ../../app, executable: server.py}}\ncommand: [{program: server}]\n"
                  "ports: {http: {tcp: 8000}}\n",
         "profiles/shop/services/mail.yaml": "service: mail\nprogram: {mail: {path: /usr/bin/mail}}\ncommand: [{program: mail}]\n",

@@ -6,4 +6,4 @@ state: {data: 1MiB}
 credentials:
   peer: {certificate: peers, usage: [server, client]}
 tasks:
-  leave: {when: remove-member, script: 'echo "$MEMBER"'}
+  leave: {when: remove-member, run-as: root, script: 'echo "$MEMBER"'}

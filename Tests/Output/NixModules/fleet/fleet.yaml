@@ -10,3 +10,4 @@ defaults:
   access:
     authorized-keys:
       - ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIB6tWyKlR4FX9iA6TyKWAi1EFEq8hX1zLPHAAkFCDZZ4 operator@example
+inputs: {nixpkgs: {github: NixOS/nixpkgs, ref: nixos-25.11}}

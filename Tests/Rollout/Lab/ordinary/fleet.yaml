@@ -7,3 +7,4 @@ defaults:
   target: {distribution: debian, version: "12"}
   services: [ordinary]
   first-boot: {enable: false}
+  firewall: false
