@@ -15,7 +15,8 @@ sys.path.append(str(HERE.parents[1] / "Tool/Commands"))
 from project import ProjectCase
 
 # These are only listed: copies of files in this repository, the installer, archives, lists of digests, and secrets.
-LISTED_ONLY = re.compile(r"flake/(modules|payloads)/|/bundle/|SHA256SUMS$|/extra-files/(?!.*cluster-config)")
+# A copy of .gitignore would hide the expected files from git.
+LISTED_ONLY = re.compile(r"^\.gitignore$|flake/(modules|payloads)/|/bundle/|SHA256SUMS$|/extra-files/(?!.*cluster-config)")
 # These values depend on keys or on the installer's bytes.
 VARYING = re.compile(r'("(?:sha256|size|inputs|fingerprint|set_digest|store)": )("[^"]*"|\d+)')
 

@@ -63,7 +63,7 @@ class Sources(ReviewCase):
                       "- shop/web1, shop/web2:\n  - opens tcp 8001\n  - closes tcp 8000\n", self.review())
 
     def test_a_private_port_that_loses_its_rule_closes_only_if_its_unit_ends(self):
-        self.edit("profiles/shop/fleet.yaml", "defaults: {", "defaults: {firewall: true, ")
+        self.edit("profiles/shop/fleet.yaml", "firewall: false", "firewall: true")
         self.edit(SERVICE, "8000", "8000, from: [peers]")
         self.settle()
         self.user.run("imagegen build shop")
