@@ -5,6 +5,7 @@ import pathlib
 import re
 
 NIXPKGS = "nixpkgs: {github: NixOS/nixpkgs, ref: nixos-25.11}"
+ANSWERED_CODES = {"PR143", "NX057", "FL114"}
 
 
 def add_key(text: str, section: str, entry: str) -> str:
@@ -31,7 +32,7 @@ def upgrade_profiles(directory: pathlib.Path, run) -> None:
     for fleet in sorted(directory.glob("**/profiles/*/fleet.yaml")):
         place = fleet.parent.relative_to(directory)
         # Some errors appear only once those of an earlier stage are gone.
-        while True:
+        for _ in range(len(ANSWERED_CODES) + 1):
             findings = json.loads(run(f"imagegen check {place.name} --profiles {place.parent} --format json") or "{}")
             errors = [found for found in findings.get("diagnostics", []) if found["severity"] == "error"]
             codes = {error["code"] for error in errors}
@@ -42,5 +43,7 @@ def upgrade_profiles(directory: pathlib.Path, run) -> None:
                 fleet.write_text(add_key(fleet.read_text(), "inputs", NIXPKGS))
             if "FL114" in codes:
                 fleet.write_text(add_key(fleet.read_text(), "defaults", "firewall: false"))
-            if not codes & {"PR143", "NX057", "FL114"}:
+            if not codes & ANSWERED_CODES:
                 break
+        else:
+            raise AssertionError(f"the upgrade steps have not ended these errors of {place}: {errors}")

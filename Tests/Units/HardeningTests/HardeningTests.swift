@@ -70,7 +70,9 @@ import Testing
         for: sandbox(preset.name, [("UMask", ["0022"])]), identity: root, ports: [try port(53)])
       for directive in checked.value ?? [] {
         switch directive.origin {
-        case .standard(let name): #expect(["sandbox." + preset.name, "sandbox.root"].contains(name))
+        case .standard("sandbox.root"):
+          #expect(directive.value.split(separator: " ").allSatisfy { $0.contains("/run") })
+        case .standard(let name): #expect(name == "sandbox." + preset.name)
         case .profile(let span): #expect(span.start == (directive.key == "UMask" ? 20 : 99))
         }
       }

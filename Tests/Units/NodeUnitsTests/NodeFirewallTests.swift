@@ -68,6 +68,6 @@ import Testing
     node.links = []
     let firewall = try #require(NodeFirewall(node))
     #expect(!firewall.lines.contains { $0.contains("dport") && $0.hasSuffix("accept") })
-    #expect(firewall.lines.contains { $0.contains("9100") && $0.hasSuffix("drop") })
+    #expect(firewall.lines.contains { $0.contains("2380") && $0.hasSuffix("drop") })
   }
 }
