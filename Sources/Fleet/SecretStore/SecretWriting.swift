@@ -109,7 +109,7 @@ extension SecretFolder {
 
   /// Writes the changes of a transaction: all of them, or on a full disk none.
   public func commit() throws(SecretError) {
-    guard hasChanges else { return hideFromGit() }
+    guard hasChanges else { return try hideFromGit() }
     try SecretError.onHost { () throws(HostError) in
       if !isSealed { try StoreInGit(directory).ignore() }
       try directory.commit()

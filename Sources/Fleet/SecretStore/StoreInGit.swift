@@ -2,7 +2,6 @@ internal import Host
 
 /// What git takes of a store: nothing of a plain one, and of an encrypted one only what is sealed or public.
 struct StoreInGit {
-  private static let ignoreFile = ".gitignore"
   private static let allowed = """
     # Only what is encrypted or public can be committed.
     *
@@ -30,11 +29,11 @@ struct StoreInGit {
   /// For a plain store.
   func ignore() throws(HostError) {
     try IgnoreFile.add([Self.name(of: path)], in: WorkingFolder.parent(of: path))
-    if try directory.status(Self.ignoreFile) == nil { try ignoreContent() }
+    if try directory.status(IgnoreFile.name) == nil { try ignoreContent() }
   }
 
   /// For a plain store in a place that git has been told to take.
-  func ignoreContent() throws(HostError) { try directory.write(Array("*\n".utf8), as: Self.ignoreFile) }
+  func ignoreContent() throws(HostError) { try directory.write(Array("*\n".utf8), as: IgnoreFile.name) }
 
   /// For an encrypted store, before `admit`.
   func restrict() throws(HostError) {
@@ -42,13 +41,13 @@ struct StoreInGit {
     for name in [SecretFolder.secondStoreFile, BMCKeys.name] where try directory.read(name) != nil {
       text += "!/\(name)\n"
     }
-    try directory.write(Array(text.utf8), as: Self.ignoreFile)
+    try directory.write(Array(text.utf8), as: IgnoreFile.name)
     try directory.write(Array(Self.attributes.utf8), as: ".gitattributes")
   }
 
   /// Ends the rules that have kept the plain store out of git, for this store alone. Returns the files that it changed.
   func admit() throws(HostError) -> [String] {
-    if try directory.status(Self.ignoreFile) == nil {
+    if try directory.status(IgnoreFile.name) == nil {
       try restrict()
       try directory.commit()
     }
@@ -62,7 +61,7 @@ struct StoreInGit {
       }
     }
     if isIgnored(path), !isIgnored(stores) {
-      changed += try edit(in: stores) { $0 + ["!/\(own)/", "!/\(Self.ignoreFile)"] }
+      changed += try edit(in: stores) { $0 + ["!/\(own)/", "!/\(IgnoreFile.name)"] }
     }
     return Set(changed).filter { (try? HostFile.status($0)) != nil }.map(WorkingFolder().shown).sorted()
   }
@@ -75,7 +74,7 @@ struct StoreInGit {
   }
 
   private func edit(in folder: String, _ change: ([String]) -> [String]) throws(HostError) -> [String] {
-    let file = folder + "/" + Self.ignoreFile
+    let file = folder + "/" + IgnoreFile.name
     let status = try HostFile.status(file)
     let bytes = try status == nil ? [] : HostFile.read(file, limit: 1 << 20)
     guard status?.kind ?? .file == .file, String(validating: bytes, as: UTF8.self) != nil else { return [] }
@@ -98,5 +97,23 @@ struct StoreInGit {
   /// A name that matches only itself.
   private static func pattern(_ name: String) -> String {
     name.map { "*?[\\".contains($0) ? "\\\($0)" : "\($0)" }.joined()
+  }
+}
+
+extension SecretFolder {
+  /// Makes a plain store that an earlier version has written ignore its own content in git.
+  ///
+  /// A store that cannot be written, such as a read-only mount, is accepted only if git ignores it anyway.
+  public func hideFromGit() throws(SecretError) {
+    try SecretError.onHost { () throws(HostError) in
+      guard !isSealed, try HostFile.status(path) != nil, IgnoreFile.isInRepository(HostFile.real(path)) else {
+        return
+      }
+      do throws(HostError) {
+        try IgnoreFile.ignoreContent(of: path)
+      } catch {
+        guard StoreInGit(directory).isIgnored else { throw error }
+      }
+    }
   }
 }

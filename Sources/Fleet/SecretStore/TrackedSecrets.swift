@@ -31,18 +31,18 @@ public struct TrackedSecrets {
 
   /// Reports the tracked files of a directory that are secret, judging by their paths below it.
   private func findings(in directory: String, where isSecret: (String) -> Bool) -> Report {
-    guard (try? HostFile.status(directory)) != nil, IgnoreFile.isInRepository(HostFile.real(directory)) else {
-      return Report()
+    do throws(HostError) {
+      guard try HostFile.status(directory) != nil, IgnoreFile.isInRepository(HostFile.real(directory)) else {
+        return Report()
+      }
+    } catch {
+      return Self.uncertainty(about: directory, reason: error.message)
     }
     let paths: [String]
     do throws(Git.Failure) {
       paths = try Git(directory: directory).records(["ls-files", "-z"]).filter(isSecret)
     } catch {
-      return Report(
-        Diagnostic(
-          StoreRules.trackedSecret,
-          "git cannot tell whether it tracks secrets in \(directory): \(error.message)",
-          at: nil, help: "make `git status` work in that directory", severity: .note))
+      return Self.uncertainty(about: directory, reason: error.message)
     }
     guard !paths.isEmpty else { return Report() }
     let untracked =
@@ -54,14 +54,11 @@ public struct TrackedSecrets {
         help: "run `git rm -r --cached \(untracked.map(shellWord).joined(separator: " "))`, and commit; "
           + "if others have had a commit with them, also replace these secrets"))
   }
-}
 
-extension SecretFolder {
-  /// Makes a plain store that an earlier version has written ignore its own content in git.
-  ///
-  /// A store that cannot be written stays as it is, because reading it must not fail for that.
-  public func hideFromGit() {
-    guard !isSealed, IgnoreFile.isInRepository(HostFile.real(path)) else { return }
-    try? IgnoreFile.ignoreContent(of: path)
+  private static func uncertainty(about directory: String, reason: String) -> Report {
+    Report(
+      Diagnostic(
+        StoreRules.trackedSecret, "cannot tell whether git tracks secrets in \(directory): \(reason)",
+        at: nil, help: "make `git status` work in that directory", severity: .warning))
   }
 }

@@ -35,13 +35,30 @@ public struct FleetBuild {
     origins = OriginTexts(part.context.profiles, registry: registry)
   }
 
+  /// Hides the plain secrets that an earlier version has written from git. The profiles may have errors.
+  public static func protectEarlierSecrets(of part: FleetSelection.Part, settings: BuildSettings)
+    throws(CommandFailure)
+  {
+    let fleet = part.context.fleet.name.value
+    do throws(SecretError) {
+      try settings.secrets.folder(of: fleet).hideFromGit()
+    } catch {
+      throw error.failure
+    }
+    do throws(HostError) {
+      try LastCopies.hideFromGit(in: settings.out)
+      try OutputPrivacy(ofFleet: fleet.description, in: settings.out).protectEarlierOutput()
+    } catch {
+      throw .environment(error)
+    }
+  }
+
   /// Runs the build steps, makes the boot images, and then replaces `out/FLEET` under the fleet's lock.
   ///
   /// - Parameter progress: Called after each node.
   /// - Returns: The findings and a summary. If the findings include an error, `out/FLEET` is unchanged.
   public nonisolated(nonsending) func run(progress: () -> Void = {}) async throws(CommandFailure) -> Outcome {
-    inputs.store.hideFromGit()
-    try LastCopies.hideFromGit(in: settings.out)
+    try Self.protectEarlierSecrets(of: part, settings: settings)
     var storeReport = inputs.store.findings(of: fleet)
     storeReport.merge(TrackedSecrets(of: inputs.store, outputDirectory: inputs.previousOutput).report)
     guard !storeReport.hasErrors else { return Outcome(report: storeReport) }

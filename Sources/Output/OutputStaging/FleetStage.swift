@@ -132,19 +132,12 @@ public struct FleetStage: ~Copyable {
     try writer.writeSums(digests)
   }
 
-  /// The files of a fleet's output that have secrets or their digests, as patterns of gitignore(5).
-  private static var privatePatterns: [String] {
-    ["extra-files/", "disk-keys/", NodeManifest.name, NodeManifest.sumsName].map { "/*/" + $0 }
-  }
-
   /// Flushes the stage to disk and makes it `out/FLEET` in one step. If nothing differs, the previous output stays.
   public func commit() throws(StagingError) {
     guard try writer.hasChanges() else { return }
     try writer.linkKeptPaths()
     try StagingError.host { () throws(HostError) in
-      let isCommitted = try IgnoreFile.admits(fleet, in: outputDirectory.path)
-      try IgnoreFile.ignoreContent(
-        of: writer.stage.path, matching: isCommitted ? Self.privatePatterns : ["*"])
+      try OutputPrivacy(ofFleet: fleet, in: outputDirectory.path).hideFromGit(writer.stage.path)
     }
     do throws(HostError) { try writer.stage.syncFileSystem() } catch { throw .host(error) }
     // Check again, because someone may have added files while the build ran.

@@ -22,7 +22,7 @@ extension StageWriter {
     var kept = keptPaths.withLock { $0 }
     kept.insert(IgnoreFile.name)
     return try StagingError.host { () throws(HostError) in
-      guard try stage.list().isEmpty, try former.folder.status(IgnoreFile.name) != nil else { return true }
+      guard try stage.list().isEmpty else { return true }
       return try !kept.covers(former.folder)
     }
   }

@@ -41,6 +41,19 @@ class Git(SecretCase):
         self.type("imagegen build")
         self.assertEqual(self.addable_secrets(), [])
 
+    def test_a_build_that_meets_errors_hides_it_too(self):
+        self.type("imagegen build; rm {out,secrets}/.gitignore {out,secrets}/shop/.gitignore; chmod 644 out/shop/n1/{manifest.json,SHA256SUMS}")
+        self.add("services/app.yaml", "misspelt: true")
+        self.type("imagegen build", 1)
+        self.assertEqual(self.addable_secrets(), [])
+        self.assertEqual(self.type("stat -c %a out/shop/n1/{manifest.json,SHA256SUMS}").split(), ["600", "600"])
+
+    def test_a_store_that_cannot_be_hidden_fails_the_build_unless_git_ignores_it_anyway(self):
+        self.type("rm secrets/.gitignore secrets/shop/.gitignore")
+        build = "unshare --map-root-user --mount sh -ec 'mount --bind -o ro secrets secrets; imagegen build'"
+        self.assertIn("secrets/shop/.gitignore", self.type(build, 3))
+        self.type("echo /secrets/ >.gitignore; " + build)
+
     def test_a_tracked_secret_is_an_error_that_stops_no_emergency_command(self):
         self.type("imagegen build")
         for directory in "secrets/shop", "out/shop":

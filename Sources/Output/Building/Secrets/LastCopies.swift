@@ -19,13 +19,9 @@ struct LastCopies: Sendable {
   init() {}
 
   /// Makes the copies that an earlier version has kept in this directory of results ignore themselves in git.
-  static func hideFromGit(in outputDirectory: String) throws(CommandFailure) {
+  static func hideFromGit(in outputDirectory: String) throws(HostError) {
     let directory = "\(outputDirectory)/\(shelf)"
-    do throws(HostError) {
-      if (try? HostFile.status(directory))?.kind == .directory { try IgnoreFile.ignoreContent(of: directory) }
-    } catch {
-      throw .environment(error)
-    }
+    if try HostFile.status(directory)?.kind == .directory { try IgnoreFile.ignoreContent(of: directory) }
   }
 
   /// Of a node that is built.

@@ -67,7 +67,9 @@ struct BuildCommand: Command {
     let selection = try nodes.loadFleets(in: session)
     var report = selection.report
     var built = 0
-    if !report.hasErrors {
+    if report.hasErrors {
+      for part in selection.parts { try FleetBuild.protectEarlierSecrets(of: part, settings: settings) }
+    } else {
       for part in selection.parts {
         guard !part.context.fleet.hasOwnFlake else {
           report.merge(FleetChecking.report(on: part.nodes, in: part.context))
