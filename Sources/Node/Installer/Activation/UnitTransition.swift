@@ -37,7 +37,7 @@ final class UnitTransition {
     try updateFirewall()
     try startMovedUnitsFirst()
     try stopStaleUnits()
-    let watch = makeWatch()
+    let watch = try makeWatch()
     resetFailures()
     try reloadDaemons()
     try startUnits(through: target)
@@ -144,8 +144,8 @@ final class UnitTransition {
   }
 
   /// Returns a watch that can wait for the starting and reloading units. It has to be made before they start.
-  private func makeWatch() -> UnitWatch {
-    let blockedUnits = OneWayHolds(tree: context.tree).findBlockedUnits(of: new)
+  private func makeWatch() throws(InstallerError) -> UnitWatch {
+    let blockedUnits = try OneWayHolds(tree: context.tree).findBlockedUnits(of: new)
     return UnitWatch(
       activation: activation, release: new,
       starting: plan.starting.filter {

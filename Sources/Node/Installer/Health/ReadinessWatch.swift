@@ -32,12 +32,12 @@ struct ReadinessWatch {
   private var calls: any InstallerCalls { health.tree.calls }
 
   /// Creates a watch whose timeout starts at once.
-  init(health: ReleaseHealth, release: InstalledRelease, options: HealthOptions) {
+  init(health: ReleaseHealth, release: InstalledRelease, options: HealthOptions) throws(InstallerError) {
     self.health = health
     self.release = release
     checksLivenessOnly = options.checksLivenessOnly
     ignoredUnits =
-      options.exceptsHeldUnits ? OneWayHolds(tree: health.tree).findBlockedUnits(of: release) : []
+      options.exceptsHeldUnits ? try OneWayHolds(tree: health.tree).findBlockedUnits(of: release) : []
     startTime = health.tree.calls.milliseconds()
     deadline = startTime + (options.timeout ?? UnitWatch.defaultTimeoutSeconds) * 1000
     steadyPeriod = (options.steadySeconds ?? 0) * 1000

@@ -56,16 +56,16 @@ struct ReleaseHealth {
   func waitUntilReady(options: HealthOptions) -> Int32 {
     guard let release = loadActiveRelease() else { return FirstBootCommand.health.misconfigurationStatus }
     let probes = ReleaseProbes(manifest: release.manifest, calls: tree.calls, console: console)
-    var droppedPorts: DroppedPorts?
-    if options.isNewRelease {
-      do throws(InstallerError) {
+    do throws(InstallerError) {
+      var droppedPorts: DroppedPorts?
+      if options.isNewRelease {
         droppedPorts = DroppedPorts(from: try Recovery.loadPreviousRelease(in: tree), to: release, in: tree)
-      } catch {
-        return reportFailure(error.message, services: [])
       }
+      var watch = try ReadinessWatch(health: self, release: release, options: options)
+      return watch.run(probes: probes, droppedPorts: droppedPorts)
+    } catch {
+      return reportFailure(error.message, services: [])
     }
-    var watch = ReadinessWatch(health: self, release: release, options: options)
-    return watch.run(probes: probes, droppedPorts: droppedPorts)
   }
 
   /// Logs an error about the first service that is not ready, prints the result, and returns the exit status 1.

@@ -15,8 +15,8 @@ struct OneWayHolds {
   }
 
   /// Returns the held units of a release, and those that require them. Nobody waits for these to start.
-  func findBlockedUnits(of release: InstalledRelease) -> [String] {
-    let holds = ignoringIOErrors { () throws(InstallerError) in try load(of: release) } ?? []
+  func findBlockedUnits(of release: InstalledRelease) throws(InstallerError) -> [String] {
+    let holds = try load(of: release)
     guard !holds.isEmpty else { return [] }
     let heldUnits = release.units.filter { unit in holds.contains { $0.unit == unit.name } }
     return UnitTable(release.manifest.units).effect(on: heldUnits.map { $0.definition.name }).restarts
