@@ -52,7 +52,7 @@ final class RackRecord: Sendable {
   private static func folder(_ path: String) throws(CommandFailure) -> HostFolder {
     do throws(HostError) {
       try HostFile.makeDirectories(path, mode: 0o755)
-      try HostFile.write(Array("*\n".utf8), to: path + "/.gitignore", mode: 0o644)
+      try IgnoreFile.ignoreContent(of: path)
       return try HostFolder(path)
     } catch {
       throw .environment(error)

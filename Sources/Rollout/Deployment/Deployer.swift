@@ -56,7 +56,7 @@ public struct Deployer: Sendable {
   /// ends the run only between steps.
   func beginRun(options: DeploymentOptions, progress: ProgressLog) throws -> ExecutionContext {
     try runName.claim()
-    try HostFolder(fleet.recordDirectory).replace(".gitignore", with: Array("*\n".utf8), mode: 0o644)
+    try IgnoreFile.ignoreContent(of: fleet.recordDirectory)
     try HostInterruption.hold()
     return ExecutionContext(
       shell: fleet.shell, suggestions: fleet.suggestions, runName: runName, options: options,

@@ -22,8 +22,7 @@ struct StepRun {
     let folder: HostFolder
     do throws(HostError) {
       try HostFile.makeDirectories(placed.directory, mode: 0o755)
-      try HostFolder(WorkingFolder.parent(of: placed.directory)).replace(
-        ".gitignore", with: Array("*\n".utf8), mode: 0o644)
+      try IgnoreFile.ignoreContent(of: WorkingFolder.parent(of: placed.directory))
       folder = try HostFolder(placed.directory)
     } catch {
       throw .environment(error)

@@ -21,7 +21,7 @@ extension ServiceCheck {
     let files = tree.namedEntries(in: ServiceKeys.files)
     for (name, program) in programs {
       if !program.contains(ProgramKeys.source) {
-        checkExcludeIsUnset(in: program)
+        checkSourceOptionsAreUnset(in: program)
       } else if let conflicting = program[written: ProgramKeys.payload]
         ?? program[written: ProgramKeys.sha256]
       {
@@ -37,7 +37,7 @@ extension ServiceCheck {
         help: "set `source` to the directory in which the command runs")
     }
     for (_, file) in files where !file.contains(FileKeys.source) {
-      checkExcludeIsUnset(in: file)
+      checkSourceOptionsAreUnset(in: file)
     }
     for (name, program) in programs where !hasLocation(program) {
       // `PayloadInspection` reports a digest without a payload.
@@ -52,7 +52,7 @@ extension ServiceCheck {
   }
 
   /// Reports `exclude` and `public` in a program or a file that has no `source`.
-  private mutating func checkExcludeIsUnset(in node: YAMLNode) {
+  private mutating func checkSourceOptionsAreUnset(in node: YAMLNode) {
     if let names = node[written: ProgramKeys.publicFiles], !node.contains(ProgramKeys.payload) {
       add(
         ProfileRules.contradiction, "public only works with source or payload", at: names.span,
