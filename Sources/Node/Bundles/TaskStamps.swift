@@ -72,7 +72,8 @@ public struct TaskStamps: Hashable, Sendable {
     "brings back the program from before the one-way task \(task), which has already run"
   }
 
-  private static func service(ofTask task: String) -> String {
+  /// Returns the service's part of a name of the form `SERVICE.TASK`.
+  public static func service(ofTask task: String) -> String {
     String(decoding: task.utf8.prefix { $0 != UInt8(ascii: ".") }, as: UTF8.self)
   }
 

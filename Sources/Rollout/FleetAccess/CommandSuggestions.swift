@@ -87,9 +87,15 @@ public struct CommandSuggestions: Sendable {
       options: [.deploy, .rollback].contains(verb) ? persistentOptions : [])
   }
 
+  /// The advice for a release that has a program from before a one-way task.
+  public var adviceOnBypassedTask: String {
+    "deploy a program that works with today's data; or, if this one does, "
+      + "run `\(retry) --skip \(NodeRule.oneWay.rawValue)`"
+  }
+
   /// Returns the advice on how to start the old programs that these holds keep stopped.
   public func advice(forLifting holds: [OneWayHold], on node: FleetNode) -> String {
-    let services = Set(holds.map { $0.task.prefix { $0 != "." } }).sorted().joined(separator: ",")
+    let services = Set(holds.map { TaskStamps.service(ofTask: $0.task) }).sorted().joined(separator: ",")
     let command = restartCommand(for: services, on: node.name.description)
     return "if the old program works with today's data, run `\(command) --skip \(NodeRule.oneWay.rawValue)`"
   }

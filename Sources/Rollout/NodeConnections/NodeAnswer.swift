@@ -46,6 +46,8 @@ public struct NodeAnswer: Hashable, Sendable {
   public let certificates: [String: [UInt8]]
   /// What rollouts have done to it.
   @Indirect public private(set) var history: NodeHistory
+  /// What had happened to its data before it was restored.
+  public let restoredHistory: RestoredHistory
   /// Units of its profile that are active although it has no release.
   public let unmanagedUnits: [String]
   /// Any units of the machine that have failed, or wait for a restart.
@@ -116,6 +118,7 @@ public struct NodeAnswer: Hashable, Sendable {
       values["identity"] ?? report?.active.flatMap { active in active.fleet.map { "\($0)/\(active.node)" } }
     (trust, kept) = (NodeTrust(values), KeptSecrets(values))
     history = NodeHistory(lists["history"] ?? [], status: status, isBusy: isBusy)
+    restoredHistory = RestoredHistory(lists["restored"] ?? [])
     // A voter that serves none of its groups has to bootstrap or join, whatever else it runs.
     let active = lists["unmanaged"] ?? []
     unmanagedUnits =

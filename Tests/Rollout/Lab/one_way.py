@@ -2,7 +2,11 @@
 
 import re
 
+from backups import BackupCase
+from database_backups import FLEET
+from hosts import retarget
 from lab import LabCase
+from projects import COMMIT
 
 APP = """service: notes
 program: {main: {source: ../../start}}
@@ -90,3 +94,46 @@ class OneWay(LabCase):
         for command in "deploy shop", "rollback shop --skip ND049", "restart notes shop", "remove web2":
             self.assertIn("nothing was changed", lab.run(f"imagegen {command} </dev/null", 1))
             lab.run(f"imagegen {command} --dry-run </dev/null")
+
+
+class Restores(BackupCase):
+    """A backup remembers the one-way tasks that have changed its data."""
+
+    def release(self, name, task="", works=True):
+        self.make({"app/serve": PROGRAM % (name, "exec sleep infinity" if works else "exit 1")})
+        self.write({"services/notes.yaml": APP.replace("../../start", "../../app, executable: serve") + task})
+        self.type(f"chmod +x app/serve; {COMMIT} --allow-empty")
+
+    def replace_host(self):
+        """Saves the data, and gives the repository to a new host."""
+        self.type("""imagegen lab run web1 save; imagegen lab exec --on web1 -- tar -cC /var/backups restic >../repository
+            imagegen lab down web1; imagegen lab up; imagegen lab exec --on web1 -- tar -xC /var/backups <../repository""")
+
+    def assert_refused(self, options=""):
+        self.assertRegex(self.type(f"! imagegen lab deploy shop --yes {options}"), "(?s)before the one-way task notes.migrate.*--skip ND049")
+        self.assertNotIn("old sees 2", self.on("cat /var/lib/notes/log"))
+
+    def test_the_old_program_does_not_start_on_restored_data(self):
+        self.repository("")
+        self.write({"fleet.yaml": FLEET["fleet.yaml"], "nodes/web1.yaml": FLEET["nodes/web1.yaml"].replace("db, shop", "notes")})
+        retarget(self.profiles)
+        self.release("old")
+        self.type(f"""imagegen init --backup; sed -i 's/notes]/notes, backup]/' profiles/shop/nodes/web1.yaml; {COMMIT}
+            imagegen lab up; imagegen lab deploy shop --yes --start-empty; imagegen lab run web1 restic -- init""")
+        # The task runs, although its release fails.
+        self.release("broken", TASK, works=False)
+        self.type("! imagegen lab deploy shop --yes")
+        self.replace_host()
+        self.release("old")
+        for _ in "after the restore", "in the plan":
+            self.assert_refused("--restore")
+        self.release("new", TASK)
+        self.type("imagegen lab deploy shop --yes --restore")
+
+        # The second replacement knows the old program only from the backup of the first.
+        self.replace_host()
+        self.type("imagegen lab deploy shop --yes --restore")
+        self.release("old")
+        self.assert_refused()
+        self.type("imagegen lab deploy shop --yes --skip ND049")
+        self.assertIn("old sees 2", self.on("cat /var/lib/notes/log"))

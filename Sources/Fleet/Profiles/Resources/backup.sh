@@ -4,12 +4,14 @@
 # It has the tag `complete`, or `partial` if the files of a database in it may be inconsistent, or are missing.
 # A partial snapshot also has the tag `consistent` if everything that its /contents lists can be restored.
 # It has `outside-links` as well if it lacks only the data behind links, which /contents lists as `link PATH`.
+# After a one-way task, /contents also lists /imagegen-history, which tells a rollout which programs the data has outdated.
 # shellcheck source-path=SCRIPTDIR
 set -euo pipefail
 shopt -s inherit_errexit
 : "${NODE:?}" "${DIRECTORIES?}" "${KEEP:?}" "${SKIP=}" "${STOP=}" "${SNAPSHOT=}" "${WAIT=}"
 [[ -n ${IMAGEGEN_CLUSTER-} ]] || IMAGEGEN_CLUSTER={}
 view=/run/restic-backup work=/var/cache/restic-backup known=/var/lib/restic-backup/known
+restored_history=/var/lib/imagegen/restored-history
 hold=restic-backup-hold-$$.service vanished=': no such (file or directory|process)$'
 export RESTIC_CACHE_DIR=$work/cache RESTIC_REPOSITORY=${RESTIC_REPOSITORY%$'\n'}
 
@@ -105,6 +107,26 @@ note() {
   identity "$1" "$2" >>"$work/copies/known"
 }
 
+# Saves the node's history after that of its restored data, and the holds of a one-way task whose release has failed.
+note_history() {
+  local file
+  for file in $restored_history /var/lib/imagegen/history; do
+    [[ ! -e $file ]] || { sed '/^X-OneWay=/d' "$file" && echo; }
+  done | tail -n 900 >imagegen-history
+  for file in /etc/systemd/system.control/*.d/imagegen-one-way.conf; do
+    [[ ! -e $file ]] || sed -n '/^X-OneWay=/p' "$file" >>imagegen-history
+  done
+  grep -q -e '"oneWayTasks"' -e ^X-OneWay= imagegen-history || { rm imagegen-history && return; }
+  echo 'history of releases' >>contents
+}
+
+restore_history() {
+  grep -qxF 'history of releases' <<<"$saved" || { rm -f $restored_history && return; }
+  restic dump --no-lock "$SNAPSHOT" /imagegen-history >$restored_history.new
+  sync $restored_history.new
+  mv $restored_history.new $restored_history
+}
+
 source backup-postgresql.sh
 source backup-files.sh
 source backup-uninspected.sh
@@ -177,6 +199,7 @@ save() {
   each_cluster save_cluster
   [[ -e contents ]] || fail "$NODE has nothing to save; give a service \`state\`, or take the backup off this node"
   find_unsaved_links
+  note_history
   read_files
   while [[ -e $work/copies/interrupted ]]; do
     start_again || fail "a unit of STOP has not started again; see its logs"
@@ -281,6 +304,7 @@ restore() {
     sync -f $known "$directory"
   done
   each_cluster restore_cluster
+  restore_history
   sed -n 's/^link /warning: the snapshot lacks the data behind the link /p' <<<"$saved"
   restic snapshots --no-lock --json "$SNAPSHOT" | jq -r '.[] | "restored snapshot \(.short_id) of \(.time) (\(.tags // [] | join(" ")))"'
 }

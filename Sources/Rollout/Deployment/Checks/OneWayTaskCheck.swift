@@ -20,37 +20,16 @@ struct OneWayTaskCheck {
     var report = Report()
     for step in plan.orderedSteps {
       let messages =
-        bypassedTasks(of: step).map { ($0, "gets a release that " + TaskStamps.describeBypass(of: $0)) }
+        step.bypassedOneWayTasks().map { ($0, "gets a release that " + TaskStamps.describeBypass(of: $0)) }
         + holds(inTheWayOf: step).map { ($0.task, "refuses the change: " + $0.explanation) }
       for (task, message) in messages where reportedTasks.insert(task).inserted {
         report.merge(
           step.node.finding(
             HistoryRules.bypassedTask, message: terminalSafe(message),
-            help: "deploy a program that works with today's data; or, if this one does, "
-              + "run `\(suggestions.retry) --skip \(NodeRule.oneWay.rawValue)`"))
+            help: suggestions.adviceOnBypassedTask))
       }
     }
     return report
-  }
-
-  /// Returns the one-way tasks that have run on a node since the programs of its next release were last in use.
-  private func bypassedTasks(of step: DeploymentStep) -> [String] {
-    guard step.changesRelease, let answer = step.answer else { return [] }
-    let stamps = step.newTaskStamps
-    let history = answer.history.taskStamps
-    // Only a NixOS node itself knows whether a package of a task differs.
-    let isEarlierSystem =
-      stamps.sequence < step.currentRelease?.sequence ?? 0
-      || answer.status?.keptSystems.contains { $0.digest == step.targetDigest } == true
-    let barringHolds = answer.activeOneWayHolds.filter { hold in
-      stamps.digests[hold.task] != hold.taskDigest
-        && (isEarlierSystem || stamps.isBarred(by: hold, after: history))
-    }
-    let tasks =
-      (step.bundlePreview?.plan?.bypassedTasks ?? []) + stamps.oneWayTasks(bypassedAfter: history)
-      + (isEarlierSystem ? step.systemPreview?.oneWayTasks ?? [] : []) + barringHolds.map(\.task)
-    // A service that has left the node starts no program there.
-    return tasks.filter { task in step.node.services.contains { task.hasPrefix("\($0.name).") } }
   }
 
   /// Returns the holds on units that a step would start with the node's present program, or with an earlier one.

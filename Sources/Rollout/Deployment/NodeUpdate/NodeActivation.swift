@@ -66,9 +66,13 @@ struct NodeActivation: NodeOperation {
       }
       let report = await context.runTask(
         planned, release: planned.usesStagedRelease ? step.targetDigest : nil)
-      guard let error = report.errors.diagnostics.first else { continue }
-      if planned.restore != nil { progress.log(error.message) }
-      return ReleaseFailure(reason: "task \(planned.task.name) has failed")
+      if let error = report.errors.diagnostics.first {
+        if planned.restore != nil { progress.log(error.message) }
+        return ReleaseFailure(reason: "task \(planned.task.name) has failed")
+      }
+      if planned.restore != nil, let failure = await OneWayGuard(update: update).checkRestoredData() {
+        return failure
+      }
     }
     return nil
   }

@@ -12,13 +12,16 @@ struct ReleaseFailure: Sendable {
 
   let reason: String
   var stage: Stage
+  /// The next step, if the reason itself determines it.
+  let help: String?
   /// The outcome of the command that has failed, if there was one.
   private(set) var outcome: NodeShell.Outcome?
   /// The state of the switch, if that is what failed. The node has then rolled back already.
   private(set) var failedSwitch: SwitchState?
 
-  init(reason: String, stage: Stage = .activated) {
+  init(reason: String, stage: Stage = .activated, help: String? = nil) {
     self.reason = reason
+    self.help = help
     self.stage = stage
   }
 

@@ -68,7 +68,7 @@ struct SwitchRecovery: NodeOperation {
     await update.unitWatch.restartFailedUnits()
     return node.finding(
       RolloutRules.failed, message: "failed: \(diagnosis.reason); \(state)",
-      help: help(for: diagnosis, outcome: failure.outcome))
+      help: failure.help ?? help(for: diagnosis, outcome: failure.outcome))
   }
 
   /// Returns the error for a node that has rolled back, and keeps the programs from before a one-way task stopped.

@@ -17,7 +17,8 @@ extension DeploymentPlan {
       ? tasks.filter(\.task.declaration.isOneWay).map(\.task.name)
       : orderedSteps.flatMap(\.neededOneWayHolds).map(\.task)
     return Set(names).sorted().map { task in
-      "task \(task) is one-way: if a node then fails, it rolls back and leaves \(task.prefix { $0 != "." }) stopped"
+      "task \(task) is one-way: if a node then fails, it rolls back and leaves "
+        + "\(TaskStamps.service(ofTask: task)) stopped"
     }
   }
 

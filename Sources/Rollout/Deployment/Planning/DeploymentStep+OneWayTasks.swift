@@ -57,6 +57,31 @@ extension DeploymentStep {
     }
   }
 
+  /// Returns the one-way tasks that have changed the node's data since the programs of its next release were last in use.
+  ///
+  /// - Parameter newlyRestored: The history of a backup that was restored after the plan was made.
+  func bypassedOneWayTasks(afterRestoring newlyRestored: RestoredHistory? = nil) -> [String] {
+    guard changesRelease, let answer else { return [] }
+    let stamps = newTaskStamps
+    let restored = newlyRestored ?? answer.restoredHistory
+    let history = answer.history.taskStamps + restored.taskStamps
+    // The holds in a backup end with the first release that uses its data.
+    let hasUnusedBackup = newlyRestored != nil || currentRelease == nil
+    // Only a NixOS node itself knows whether a package of a task differs.
+    let isEarlierSystem =
+      stamps.sequence < currentRelease?.sequence ?? 0
+      || answer.status?.keptSystems.contains { $0.digest == targetDigest } == true
+    let barringHolds = (answer.activeOneWayHolds + (hasUnusedBackup ? restored.holds : [])).filter { hold in
+      stamps.digests[hold.task] != hold.taskDigest
+        && (isEarlierSystem || stamps.isBarred(by: hold, after: history))
+    }
+    let tasks =
+      (bundlePreview?.plan?.bypassedTasks ?? []) + stamps.oneWayTasks(bypassedAfter: history)
+      + (isEarlierSystem ? systemPreview?.oneWayTasks ?? [] : []) + barringHolds.map(\.task)
+    // A service that has left the node starts no program there.
+    return tasks.filter { task in node.services.contains { task.hasPrefix("\($0.name).") } }
+  }
+
   /// Returns whether the node's present release lacks a before-rollout task, or has it with other inputs.
   private func changes(_ task: NodeTask, of service: FleetNode.Service) -> Bool {
     if let systemPreview { return !systemPreview.unchangedTasks.contains(task.name) }

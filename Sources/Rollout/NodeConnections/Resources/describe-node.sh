@@ -50,6 +50,8 @@ file boot /proc/sys/kernel/random/boot_id cat
 file identity /etc/imagegen/node cat
 file removed "$1" true
 [ ! -f "$2" ] || { sed 's/^/history /' "$2" && echo; } || printf '\nunreadable cannot read %s\n' "$2"
+restored=/var/lib/imagegen/restored-history
+[ ! -f $restored ] || { sed 's/^/restored /' $restored && echo; } || printf '\nunreadable cannot read %s\n' $restored
 file reboot /run/reboot-required true
 if units=$(failing_units); then
   printf '%s\n' "$units" | sed 's/^/units /'
