@@ -55,7 +55,7 @@ DATABASE = {
     "fleet.yaml": """fleet: {schema: 1, name: shop, imagegen: 0.6.0}
 release: {from: git}
 networks: {main: {names: dns}}
-defaults: {first-boot: {cluster-health: false}}
+defaults: {firewall: false, first-boot: {cluster-health: false}}
 secrets:
   db: {kind: password}
 """,

@@ -32,7 +32,7 @@ class Commits(LabCase):
         self.assertNotIn("sequence", lab.deploy())
         self.assert_runs(first + "+changes", "changed")
         other = """rm -rf ../other; git clone -q --depth 1 "file://$PWD" ../other; cp -a secrets ../other
-            cp profiles/shop/*.id ../other/profiles/shop; cd ../other; imagegen deploy shop --dry-run"""
+            cp profiles/shop/*.id ../other/profiles/shop; cd ../other; imagegen deploy shop"""
         self.assertIn("uncommitted changes of another checkout", lab.run(other, 1))
 
         self.commit("second", 2)

@@ -159,7 +159,7 @@ class Rollouts(FlakeCase):
 
 class Operators(FlakeCase):
     def test_a_second_operator_waits_for_the_lease_and_has_to_pull(self) -> None:
-        lab, other = self.lab, "cd ../other; imagegen deploy prod --dry-run"
+        lab, other = self.lab, "cd ../other; imagegen deploy prod"
         lab.run("git clone -q . ../other")
         commit = self.commit()
         first = lab.start("imagegen deploy prod --yes").until("all services ready").signal(signal.SIGSTOP)
@@ -167,10 +167,10 @@ class Operators(FlakeCase):
         first.signal(signal.SIGCONT).end()
         deployed = self.systems()
         self.assertRegex(lab.run(other + " --yes", 1), rf"error\[RO071\].*{commit}")
-        self.assertIn("warning[RO071]", lab.run(other + " --skip ND039"))
+        self.assertIn("warning[RO071]", lab.run(other + " --skip ND039 --dry-run"))
         self.commit()
-        self.assertNotIn("RO071", lab.run("git -C ../other pull -q; " + other))
-        shallow = "rm -rf ../other; git clone -q --depth 1 file://$PWD ../other; " + other
+        self.assertNotIn("RO071", lab.run("git -C ../other pull -q; " + other + " --dry-run"))
+        shallow = "rm -rf ../other; git clone -q --depth 1 file://$PWD ../other; " + other + " --dry-run"
         # A shallow clone still knows the parent of its only commit.
         self.assertNotIn("RO071", lab.run(shallow))
         self.commit()

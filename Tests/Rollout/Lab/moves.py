@@ -109,7 +109,7 @@ class Addresses(MovingCase):
     def test_1_no_peer_gets_an_address_that_its_machine_lacks(self):
         self.renumber("10.77.0.21")
         for nodes in "moving", "web1", "web2":
-            self.assertIn("web1 does not have address 10.77.0.21", self.plan(f"{nodes} --yes", 1))
+            self.assertIn("web1 does not have address 10.77.0.21", " ".join(self.lab.run(f"imagegen deploy {nodes} --yes", 1).split()))
         with self.no_failed_request():
             self.lab.run("imagegen run web1 -c 'ip address add 10.77.0.21/24 dev eth0'")
             self.assertRegex(self.lab.deploy(), r"(?s)web1: all services ready.*web2: switches")

@@ -94,7 +94,7 @@ class Hold(NixOSRackCase):
 
     def test_an_installation_does_not_decide_about_the_data_and_names_the_commands_that_do(self):
         lab = self.lab
-        lab.edit("services/web.yaml", "ports:", "state: {data: 1MiB}\ntasks: {fetch: {when: restore, script: exit 1}}\nports:")
+        lab.edit("services/web.yaml", "ports:", "state: {data: 1MiB}\ntasks: {fetch: {when: restore, run-as: root, script: exit 1}}\nports:")
         self.prepare()
         # The real nixos-install gets this directory from restore-hold.nix, which RealNixOS/restoring.py runs.
         lab.program("nixos-anywhere", NIXOS_ANYWHERE.replace("mkdir -p /install/files", "mkdir -p /install/files/nix/var/imagegen-data/hold"))

@@ -281,7 +281,7 @@ class Installation(SiteCase):
         self.assertRegex(lab.run(install, 1), "node01 has no system to install.*\n.*error: no such option")
         self.assertEqual(lab.fingerprint("node01"), own)
         lab.program("nix", "echo []")
-        self.assertRegex(lab.run(install), "(?s)not pinned: disko.*wipes these disks.*imagegen pin shop --missing")
+        self.assertRegex(lab.run(install), "(?s)wipes these disks.*node01: is installed")
         self.assertNotEqual(lab.fingerprint("node01"), own)
         self.assertEqual(re.findall(r"SHA256:\S+", lab.run("ssh-keygen -lf secrets/shop/known_hosts")), [lab.fingerprint("node01")])
         # A real installation ends with a reboot, and OpenSSH 10 reads its host keys only when it starts.

@@ -13,11 +13,18 @@ import oci
 import trees
 from lab import NODES, ROOT, LabCase
 
+sys.path.append(str(ROOT / "Tests/Compatibility"))
+from upgrading import upgrade_profiles
+
 # The earlier versions do not know these keys of the example.
 WITHOUT_NEW_KEYS = """sed -i -E '/^ *(run-as|also-before):/d; s/ run-as: root,//' profiles/etcd/services/etcd.yaml
     sed -i -E 's/, imagegen: [0-9.]+//; /^ *firewall:/d' profiles/etcd/fleet.yaml"""
 # An earlier program refuses a fleet that names a later version.
 WITHOUT_VERSION = "sed -i -E 's/, imagegen: [0-9.]+//' profiles/shop/fleet.yaml"
+
+
+def follow_upgrade_steps(lab):
+    upgrade_profiles(lab.project, lambda line: lab.run(line + " 2>/dev/null", None))
 
 
 def programs(commit, *products):
@@ -41,9 +48,9 @@ class Former(etcd.EtcdCase):
 
     @classmethod
     def form(cls):
-        cls.lab.run(WITHOUT_NEW_KEYS)
         installer = programs("f6bdaba", "imagegen-install") / "imagegen-install"
         cls.lab.pin()
+        cls.lab.run(WITHOUT_NEW_KEYS)
         # That installer reads only the manifests of its own version.
         cls.lab.run(f"rm -r out; {programs('79f002d6', 'imagegen')}/imagegen build --all")
         for node in NODES:
@@ -54,6 +61,7 @@ class Former(etcd.EtcdCase):
                              " --skip ND035 --skip ND040 || [ $? = 50 ]")
             cls.lab.power_cycle(node)
         cls.lab.run("until imagegen run node03 write; do sleep 1; done")
+        follow_upgrade_steps(cls.lab)
 
     def test_they_are_updated_and_taken_back(self):
         self.assertNotIn("services", self.lab.state("node01"))
@@ -77,9 +85,17 @@ class Deployed(etcd.EtcdCase):
         cls.lab.run(f"export {cls.former}; imagegen secrets etcd; imagegen deploy etcd --yes {pins}")
         cls.lab.release()
         cls.lab.run(f"{cls.former} imagegen deploy etcd --yes")
+        cls.refusal = cls.lab.deploy(status=1)
+        cls.installers_after_refusal = cls.installers()
+        follow_upgrade_steps(cls.lab)
 
-    def installers(self):
-        return {self.lab.on(node, "imagegen-install --version") for node in NODES}
+    @classmethod
+    def installers(cls):
+        return {cls.lab.on(node, "imagegen-install --version") for node in NODES}
+
+    def test_0_the_unchanged_profiles_are_refused_before_any_switch(self):
+        self.assertIn("error[PR143]", self.refusal)
+        self.assertEqual(self.installers_after_refusal, {f"imagegen-install {self.version}"})
 
     def test_1_the_plan_knows_the_restarts_and_leaves_the_installer(self):
         self.lab.release()
@@ -90,7 +106,7 @@ class Deployed(etcd.EtcdCase):
         self.assertEqual(self.installers(), {f"imagegen-install {self.version}"})
 
     def test_2_its_last_rollout_is_taken_back(self):
-        self.assertEqual(self.lab.run("imagegen rollback etcd --last --out other").count("0.2.0 -> 0.1.0"), 3)
+        self.assertEqual(self.lab.run("imagegen rollback etcd --last --out other --dry-run").count("0.2.0 -> 0.1.0"), 3)
         self.lab.roll_back()
         self.assertEqual(self.lab.versions(), ["0.1.0"] * 3)
         self.assertNotIn(f"imagegen-install {self.version}", self.installers())
