@@ -100,9 +100,9 @@ class Restores(BackupCase):
     """A backup remembers the one-way tasks that have changed its data."""
 
     def release(self, name, task="", works=True):
-        self.make({"app/serve": PROGRAM % (name, "exec sleep infinity" if works else "exit 1")})
+        (self.project / "app/serve").write_text(PROGRAM % (name, "exec sleep infinity" if works else "exit 1"))
         self.write({"services/notes.yaml": APP.replace("../../start", "../../app, executable: serve") + task})
-        self.type(f"chmod +x app/serve; {COMMIT} --allow-empty")
+        self.type(f"{COMMIT} --allow-empty")
 
     def replace_host(self):
         """Saves the data, and gives the repository to a new host."""

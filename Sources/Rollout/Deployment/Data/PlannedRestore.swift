@@ -11,6 +11,8 @@ struct PlannedRestore: Sendable {
   let scope: RestoreScope
   /// The names of the data that the node lacks, or of all data in the scope if that is unknown.
   let missingData: [String]
+  /// The step whose programs will use the data.
+  private let step: DeploymentStep
 
   /// Returns the restore tasks for the data that a step's node lacks.
   ///
@@ -31,7 +33,7 @@ struct PlannedRestore: Sendable {
           task: task, node: node,
           timing: awaitedUnits.isEmpty && !node.system.isWholeSystem
             ? .before([node.name]) : .duringSwitch(afterUnits: awaitedUnits.sorted()),
-          restore: PlannedRestore(scope: scope, missingData: missingData)))
+          restore: PlannedRestore(scope: scope, missingData: missingData, step: step)))
     }
     return plannedTasks
   }
@@ -59,7 +61,7 @@ struct PlannedRestore: Sendable {
     guard beginOutcome.isDone, !pendingData.isEmpty else {
       return context.findings(for: beginOutcome, on: node, message: "cannot begin the restore")
     }
-    let confirmedRestore = PlannedRestore(scope: scope, missingData: pendingData)
+    let confirmedRestore = PlannedRestore(scope: scope, missingData: pendingData, step: step)
     let overwriteReport = confirmedRestore.overwriteFindings(
       for: task, on: node, suggestions: context.suggestions)
     guard !overwriteReport.hasErrors else { return overwriteReport }
@@ -75,7 +77,21 @@ struct PlannedRestore: Sendable {
     guard !taskReport.hasErrors else { return taskReport }
 
     let finishOutcome = try await node.driver.finishRestore(of: pendingData, on: node, context: context)
-    if finishOutcome.isDone { context.log("has restored \(pendingData.abridged())", on: node) }
-    return context.findings(for: finishOutcome, on: node, message: "cannot finish the restore")
+    guard finishOutcome.isDone else {
+      return context.findings(for: finishOutcome, on: node, message: "cannot finish the restore")
+    }
+    context.log("has restored \(pendingData.abridged())", on: node)
+    return try await checkOneWayTasks(context: context)
+  }
+
+  /// Reports an error if the restored data is too new for the step's programs. Only the backup itself can tell that.
+  private func checkOneWayTasks(context: ExecutionContext) async throws(ConnectionFailure) -> Report {
+    guard !context.options.skippedRules.contains(NodeRule.oneWay.rawValue) else { return Report() }
+    let history = try await context.shell.ask(step.node.host).restoredHistory
+    guard let task = step.bypassedOneWayTasks(afterRestoring: history).first else { return Report() }
+    return step.node.finding(
+      HistoryRules.bypassedTask,
+      message: "has its data back, but its release " + terminalSafe(TaskStamps.describeBypass(of: task)),
+      help: context.suggestions.adviceOnBypassedTask)
   }
 }

@@ -2,6 +2,7 @@ internal import Diagnostics
 internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
+internal import RolloutPlanning
 
 /// Follows the activation of a release on a node, and continues one that starts its units in several stages.
 struct NodeActivation: NodeOperation {
@@ -66,13 +67,12 @@ struct NodeActivation: NodeOperation {
       }
       let report = await context.runTask(
         planned, release: planned.usesStagedRelease ? step.targetDigest : nil)
-      if let error = report.errors.diagnostics.first {
-        if planned.restore != nil { progress.log(error.message) }
-        return ReleaseFailure(reason: "task \(planned.task.name) has failed")
+      guard let error = report.errors.diagnostics.first else { continue }
+      if error.code == HistoryRules.bypassedTask.code {
+        return ReleaseFailure(reason: error.message, help: error.help)
       }
-      if planned.restore != nil, let failure = await OneWayGuard(update: update).checkRestoredData() {
-        return failure
-      }
+      if planned.restore != nil { progress.log(error.message) }
+      return ReleaseFailure(reason: "task \(planned.task.name) has failed")
     }
     return nil
   }

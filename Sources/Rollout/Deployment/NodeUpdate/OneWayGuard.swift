@@ -11,10 +11,10 @@ struct OneWayGuard: NodeOperation {
   let update: NodeUpdate
 
   private var hasEarlierHolds: Bool { step.answer?.oneWayHolds.isEmpty == false }
-  private var isWaived: Bool { context.options.skippedRules.contains(NodeRule.oneWay.rawValue) }
 
   /// The commands that come before the switch. A task that runs during the switch gets its holds only then.
   var commandsBeforeSwitch: [NodeCommand] {
+    let isWaived = context.options.skippedRules.contains(NodeRule.oneWay.rawValue)
     let laterTasks = update.switchTasks.map(\.task.name)
     let placement = NodeCommand.placing(step.neededOneWayHolds.filter { !laterTasks.contains($0.task) })
     return [isWaived && hasEarlierHolds ? .liftingOneWayHolds : nil, placement].compactMap(\.self)
@@ -26,21 +26,6 @@ struct OneWayGuard: NodeOperation {
       return true
     }
     return (try? await shell.run(command, on: node.host))?.isDone == true
-  }
-
-  /// Returns a failure if a task has just restored data that is too new for the release's programs.
-  func checkRestoredData() async -> ReleaseFailure? {
-    guard !isWaived else { return nil }
-    do throws(ConnectionFailure) {
-      let restored = try await shell.ask(node.host).restoredHistory
-      guard let task = step.bypassedOneWayTasks(afterRestoring: restored).first else { return nil }
-      return ReleaseFailure(
-        reason: "the data is restored, but the release " + terminalSafe(TaskStamps.describeBypass(of: task)),
-        help: suggestions.adviceOnBypassedTask)
-    } catch {
-      return ReleaseFailure(
-        reason: "the history of the restored data is unknown, as the node \(error.message)")
-    }
   }
 
   /// Removes the holds once another release is confirmed. One that stays behind has no effect on that release.
