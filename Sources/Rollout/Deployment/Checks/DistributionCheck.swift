@@ -80,7 +80,7 @@ struct DistributionCheck {
   /// Reports logins that still have the public key of the examples, except in a lab.
   private func exampleKeyFindings(of nodes: [Node]) -> Report {
     guard !isInLab else { return Report() }
-    let keys = nodes.flatMap { $0.nodeSystem.grantedLogins(of: $0) }.flatMap(\.keys)
+    let keys = nodes.flatMap { $0.nodeSystem.grantedKeys(of: $0) }
     let spans = Set(keys.filter { $0.value.contains(Admin.exampleKey) }.map(\.span))
     return spans.reduce(into: Report()) { report, span in
       report.add(

@@ -120,11 +120,7 @@ public struct FleetNode: Sendable {
   }
 
   /// The ssh keys that its release admits.
-  public var loginKeys: [LoginKey] {
-    let lines =
-      system.isWholeSystem ? profile.access.allKeys : system.grantedLogins(of: profile).flatMap(\.keys)
-    return lines.map { LoginKey($0.value) }
-  }
+  public var loginKeys: [LoginKey] { system.grantedKeys(of: profile).map { LoginKey($0.value) } }
 
   public var tasks: [NodeTask] { services.flatMap(\.tasks) }
 

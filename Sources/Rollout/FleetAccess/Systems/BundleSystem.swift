@@ -21,8 +21,8 @@ struct BundleSystem: NodeSystem {
     "add `\(line)` to /etc/sudoers.d/imagegen on the node, where no later file may have another rule for that user"
   }
 
-  /// Returns the users to whom a bundle gives ssh access, which are all logins of the node's profile.
-  func grantedLogins(of node: Node) -> [Admin] { node.logins }
+  /// Returns the keys of all logins that a bundle manages.
+  func grantedKeys(of node: Node) -> [Sourced<String>] { node.logins.flatMap(\.keys) }
 
   /// Returns no arguments for run-task.sh, because only NixOS needs to be prepared for a task.
   func taskSetupArguments(for service: Service) -> [String] { [] }

@@ -24,8 +24,8 @@ struct NixOSSystem: NodeSystem {
     "add `\(line)` to `security.sudo.extraConfig` in its NixOS configuration, and switch to that once with nixos-rebuild"
   }
 
-  /// Returns the node's administrators, to whom its NixOS configuration gives ssh access.
-  func grantedLogins(of node: Node) -> [Admin] { node.access.admins }
+  /// Returns the keys of root and of the administrators, which the node's NixOS configuration has.
+  func grantedKeys(of node: Node) -> [Sourced<String>] { node.access.allKeys }
 
   /// Returns the arguments that make run-task.sh set up directories, links and the PATH for a task.
   ///

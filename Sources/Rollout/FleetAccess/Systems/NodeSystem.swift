@@ -20,8 +20,8 @@ public protocol NodeSystem: Sendable {
   /// Whether the node may still have sshd on port 22, as a system gets the profile's port only with a
   /// release.
   var mayUseStandardPort: Bool { get }
-  /// Returns the users to whom a release gives ssh access, regardless of those that the machine already has.
-  func grantedLogins(of node: Node) -> [Admin]
+  /// Returns the ssh keys to which a release gives access, regardless of those that the machine already has.
+  func grantedKeys(of node: Node) -> [Sourced<String>]
   /// Returns the arguments that make run-task.sh prepare the node for a task of this service.
   func taskSetupArguments(for service: Service) -> [String]
   /// Returns advice for a node whose packages `upgrade` cannot upgrade.
