@@ -48,7 +48,11 @@ public struct UnitStates: Hashable, Sendable {
   private var untried: Set<String> = []
   /// Whether a NixOS activation has ended with status 4.
   private var isIncomplete: Bool = false
-  /// What may explain that, also of units that do not count otherwise: any trouble, and restarts as `UNIT COUNT`.
+  /// The users whose own units that activation could not update, as for a session without a manager.
+  public private(set) var failedUsers: [String] = []
+  /// Whether it has reported only the failures of those users.
+  private var hasOnlyFailedUsers: Bool = false
+  /// What may explain that status, also of units that do not count otherwise: any trouble, and restarts as `UNIT COUNT`.
   private var hasAnyTrouble: Bool = false
   private var restarts: Set<String> = []
 
@@ -69,6 +73,9 @@ public struct UnitStates: Hashable, Sendable {
     let active: Set<String> = Set(units.filter { $0["ActiveState"] == "active" }.compactMap { $0["Id"] })
     isSwitching = units.contains { $0["Id"] == "imagegen-deploy.service" && $0["SubState"] == "running" }
     isIncomplete = units.first?["Incomplete"] == "yes"
+    let userPrefix = "FailedUser="
+    failedUsers = lines.filter { $0.hasPrefix(userPrefix) }.map { String($0.dropFirst(userPrefix.count)) }
+    hasOnlyFailedUsers = !failedUsers.isEmpty && units.first?["FailedJob"] == nil
     hasAnyTrouble = units.contains { Self.trouble(of: $0, recent: recent, isBooting: false) != nil }
     for unit in units {
       if let name = unit["Id"], let count = unit["NRestarts"], count != "0" {
@@ -130,7 +137,7 @@ public struct UnitStates: Hashable, Sendable {
     if isIncomplete {
       let left: Set<String> = untried.subtracting(before.untried)
       found.merge(left.map { ($0, .unstarted) }) { known, _ in known }
-      if found.isEmpty, !hasAnyTrouble, restarts.isSubset(of: before.restarts) {
+      if found.isEmpty, !hasAnyTrouble, !hasOnlyFailedUsers, restarts.isSubset(of: before.restarts) {
         found["imagegen-deploy.service"] = .unexplained
       }
     }

@@ -82,6 +82,16 @@ class Units(ModuleCase):
         self.write(service("web"), broken)
         self.assertIn("already failing: exporter.service", self.lab.deploy())
 
+    def test_a_session_without_a_manager_is_a_warning_and_excuses_no_unit(self):
+        self.lab.on(FIRST, "useradd --system worker; install -d -o worker /run/user/$(id -u worker)")
+        self.addCleanup(self.lab.on, FIRST, "rmdir /run/user/$(id -u worker); userdel worker")
+        before = self.systems()
+        self.write(service("web"))
+        self.assertIn(f"{FIRST}: warning: NixOS could not update the user units of worker", self.lab.deploy())
+        self.assertEqual(set(self.systems()) & set(before), set())
+        self.write(service("web", 'script = "exit 1";'))
+        self.goes_back("web.service has failed")
+
     def test_a_run_that_was_killed_does_not_excuse_what_it_broke(self):
         before = self.systems()
         self.write(service("web", 'script = "exit 2";'))

@@ -31,6 +31,8 @@ final class UnitWatch: Sendable {
   private let context: ExecutionContext
   /// The states of the units before the rollout.
   private let baseline: Mutex<UnitStates?> = .init(nil)
+  /// The users about whose failed activation the operator has been warned.
+  private let reportedUsers: Mutex<Set<String>> = .init([])
 
   init(step: DeploymentStep, context: ExecutionContext) {
     self.step = step
@@ -104,6 +106,11 @@ final class UnitWatch: Sendable {
   private func fetchUnhealthyUnits() async throws(ConnectionFailure) -> [UnhealthyUnit] {
     let previousStates = baseline.withLock { $0 }
     let currentStates = try await context.shell.unitsNow(since: previousStates, on: step.node.host)
+    for user in currentStates.failedUsers where reportedUsers.withLock({ $0.insert(user).inserted }) {
+      context.log(
+        "warning: NixOS could not update the user units of \(terminalSafe(user)); "
+          + "see `journalctl --unit imagegen-deploy` there", on: step.node)
+    }
     let unhealthyStates = previousStates.map(currentStates.troubles(since:)) ?? currentStates.troubles
     let ignoredUnits = context.options.allowedFailures.union(step.stoppedUnits)
     return unhealthyStates.filter { !ignoredUnits.contains($0.key) }

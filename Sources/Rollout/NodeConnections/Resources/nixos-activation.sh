@@ -25,11 +25,30 @@ restore_links() {
     grep -hE "^'?(d|L\\+)'? " /run/current-system/etc/tmpfiles.d/*.conf | systemd-tmpfiles --create -; }
 }
 
-# launch SYSTEM [VARIABLE=VALUE]. `timeout` gives it a process group.
+# launch SYSTEM [VARIABLE=VALUE]. `timeout` gives it a process group. Its messages go to the journal through a file.
 launch() {
   earlier_jobs=$(queued_jobs) began=$(uptime_seconds)
-  timeout --kill-after=5 "$(cat "$state/limit" 2>/dev/null || echo 900)" env ${2:+"$2"} "$1/bin/switch-to-configuration" test 9>&- &
+  : >"$state/messages"
+  timeout --kill-after=5 "$(cat "$state/limit" 2>/dev/null || echo 900)" env ${2:+"$2"} "$1/bin/switch-to-configuration" test \
+    9>&- 2>>"$state/messages" &
   process=$!
+  tail --lines=+1 --follow --sleep-interval=0.1 --pid=$process "$state/messages" >&2 9>&- &
+  follower=$!
+}
+
+# Returns the activation's status, once its last message is in the journal.
+await_activation() {
+  wait "$process" 2>/dev/null
+  set -- $?
+  wait "$follower"
+  return "$1"
+}
+
+# Prints why the activation has ended with status 4, as lines for `UnitStates`: the users whose own units have failed, and
+# whether a job of the system has.
+describe_failures() {
+  sed -n -e 's/^warning: user activation for \(.*\) failed$/FailedUser=\1/p' -e '/ user unit \| nixos-activation\.service/d' \
+    -e 's/^Failed to \(start\|stop\|restart\|reload\) .*/FailedJob=yes/p' "$state/messages"
 }
 
 # Waits a second for its end.
@@ -40,7 +59,7 @@ is_activating() {
 # Its lock is free once all of its processes have gone.
 end_activation() {
   kill -s KILL -- "-$process" 2>/dev/null
-  wait "$process" 2>/dev/null
+  await_activation
   flock --wait 10 /run/nixos/switch-to-configuration.lock true 2>/dev/null
   return 0
 }
@@ -76,9 +95,9 @@ activate() {
     [ -z "$first" ] || [ "$first" = "$told" ] || say INFO 'waiting for' "$first" 'it is starting'
     told=$first
   done
-  wait "$process"
+  await_activation
   # 4: some unit has failed, perhaps one that failed before. `deploy` compares them, and demands such a cause.
-  case $? in 0) ;; 4) touch "$state/incomplete" ;; 124 | 137) give_up ;; *) return 1 ;; esac
+  case $? in 0) ;; 4) describe_failures >"$state/incomplete" ;; 124 | 137) give_up ;; *) return 1 ;; esac
 }
 
 # reactivate SYSTEM: the node is back once systemd has the last jobs, which may wait for other nodes. A snippet that fails
@@ -92,6 +111,6 @@ reactivate() {
     ! new_jobs | grep -q ' multi-user.target start ' || waited=$((waited + 1))
     [ $waited -lt 15 ] || [ "$(running_system)" != "$1" ] || { end_activation; return; }
   done
-  wait "$process"
+  await_activation
   case $? in 0 | 2 | 4) [ "$(running_system)" = "$1" ] ;; *) return 1 ;; esac
 }

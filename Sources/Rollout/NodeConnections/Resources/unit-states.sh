@@ -77,7 +77,7 @@ listed_units() {
 # all_units SECONDS [UNIT]…: a restart within that time is recent. nixos-activation.sh leaves a mark after status 4, which any
 # unit may explain.
 all_units() {
-  [ ! -e /run/imagegen-system/incomplete ] || echo Incomplete=yes
+  [ ! -e /run/imagegen-system/incomplete ] || { echo Incomplete=yes && cat /run/imagegen-system/incomplete; }
   date -u -d "-$1 seconds" '+Recent=%F %T%n'
   if [ -e /etc/NIXOS ]; then known_units show_units multi-user.target; else listed_units "$@"; fi
 }
