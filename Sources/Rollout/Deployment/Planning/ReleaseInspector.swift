@@ -126,7 +126,14 @@ struct ReleaseInspector: Sendable {
       return .buildError(error)
     }
     progress.updateWait(on: node.name, reason: "Nix to copy its system", logsChange: false)
-    let outcome = try await fleet.shell.copy(system: step.targetDigest, to: node.host)
+    let silentCaches = try await fleet.shell.findSilentCaches(of: node.host)
+    if !silentCaches.isEmpty {
+      progress.log(
+        "\(node.name): cannot reach the binary cache \(terminalSafe(silentCaches.abridged())), "
+          + "so its system is copied from here; `nix.settings.substituters` lists its caches")
+    }
+    let outcome = try await fleet.shell.copy(
+      system: step.targetDigest, to: node.host, usesCaches: silentCaches.isEmpty)
     if outcome.isDone,
       let preview = try await fleet.shell.preview(system: step.targetDigest, units: units, on: node.host)
     {

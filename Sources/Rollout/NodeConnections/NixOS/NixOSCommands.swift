@@ -21,15 +21,28 @@ extension NodeShell {
   /// The functions with which run-task.sh shows a task the next NixOS system.
   static let nixosViewScript: String = stagedSecretsAssignment + Resource.pruneLinks + Resource.nixosView
 
+  private static let cacheTimeoutSeconds: Int = 3
   private static let stagedSecretsAssignment: String = "staged_secrets=/run/imagegen-staged-secrets\n"
   private static let restoreAssignments: String =
     "restore_data_script=\(shellWord(Resource.restoreData)) restore_scope=\(BundleManifest.RestorableData.taskUnit)\n"
 
+  /// Returns the binary caches that a node cannot reach within a few seconds.
+  public func findSilentCaches(of host: RemoteHost) async throws(ConnectionFailure) -> [String] {
+    try await step(Resource.findSilentCaches, ["\(Self.cacheTimeoutSeconds)"], on: host).output.textLines
+      .sorted()
+  }
+
   /// Copies a system and everything it needs into the node's Nix store.
-  public func copy(system: String, to host: RemoteHost) async throws(ConnectionFailure) -> Outcome {
-    var result: HostProgram.Result = try await nixCopy(system, to: host, ["--substitute-on-destination"])
-    // The node's Nix gives up if one of its caches is down, but this machine has every path.
-    if result.status != 0, !HostInterruption.isWanted { result = try await nixCopy(system, to: host, []) }
+  ///
+  /// - Parameter usesCaches: Whether the node fetches what it can from its binary caches.
+  public func copy(system: String, to host: RemoteHost, usesCaches: Bool) async throws(ConnectionFailure)
+    -> Outcome
+  {
+    var result = try await nixCopy(system, to: host, usesCaches ? ["--substitute-on-destination"] : [])
+    // The node's Nix gives up if one of its caches fails, but this machine has every path.
+    if usesCaches, result.status != 0, !HostInterruption.isWanted {
+      result = try await nixCopy(system, to: host, [])
+    }
     // Later errors only say that the node's Nix has ended.
     let first: String? = result.errors.textLines.first { $0.drop(while: \.isWhitespace).hasPrefix("error: ") }
     return first.map { Outcome(status: result.status, message: $0) } ?? Outcome(result)
