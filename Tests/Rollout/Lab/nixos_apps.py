@@ -6,6 +6,7 @@ from lab import LabCase, eventually
 
 # The system of an earlier version leaves the links of others alone.
 EARLIER = '{ systemd.services.imagegen-links.enable = false; }'
+EXAMPLE_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIB6tWyKlR4FX9iA6TyKWAi1EFEq8hX1zLPHAAkFCDZZ4 operator@example"
 
 
 class AppCase(LabCase):
@@ -64,15 +65,29 @@ class WaysBack(AppCase):
 
 
 class Copying(AppCase):
+    def test_the_plan_names_the_app_before_the_housekeeping(self):
+        self.lab.next_version()
+        self.lab.run("cd profiles/site/shop; touch public/planned; git add ..")
+        self.assertRegex(self.lab.run("imagegen deploy site --dry-run"), r" restarts mailer.service, shop.service\s+routinely restarts imagegen-links")
+
     def test_a_system_arrives_while_the_cache_of_the_node_is_down(self):
         self.lab.on("one", """set -e; mkdir /srv/cache; echo 'StoreDir: /nix/store' >/srv/cache/nix-cache-info
-            printf 'substituters = http://127.0.0.1:8099\\ndownload-attempts = 1\\n' >>/etc/nix/nix.conf
+            echo 'substituters = http://operator:made-up@127.0.0.1:8099?priority=1' >>/etc/nix/nix.conf
             systemd-run -u cache python3 -m http.server -d /srv/cache -b 127.0.0.1 8099
             curl -s --retry 20 --retry-connrefused --retry-delay 1 127.0.0.1:8099""")
-        self.deploy("touch public/first")
-        self.lab.on("one", "systemctl stop cache")
-        self.deploy("touch public/second")
-        self.assertIn("second", self.public())
+        self.assertNotIn("binary cache", self.deploy("touch public/first"))
+        self.assertIn(".narinfo", self.lab.on("one", "journalctl -u cache"))
+        # A stopped process leaves each request without an answer, as a firewall that drops packets does.
+        for name, outage in ("silent", "kill --signal STOP"), ("refused", "kill --signal KILL"):
+            self.lab.on("one", f"systemctl {outage} cache")
+            self.assertIn("one: cannot reach the binary cache http://127.0.0.1:8099,", self.deploy(f"touch public/{name}"))
+            self.assertIn(name, self.public())
+
+    def test_the_key_of_the_examples_is_refused_for_root(self):
+        self.lab.edit("fleet.yaml", "ssh-ed25519 ", f"{EXAMPLE_KEY}, ssh-ed25519 ")
+        self.addCleanup(self.lab.edit, "fleet.yaml", f"{EXAMPLE_KEY}, ", "")
+        self.lab.next_version()
+        self.assertRegex(self.lab.deploy(status=1), r"fleet.yaml:\d+:\d+: error\[RO103\]")
 
     def test_the_first_error_of_nix_is_shown(self):
         self.lab.on("one", "echo 'not a setting' >>/etc/nix/nix.conf")

@@ -4,6 +4,25 @@ internal import FleetModel
 internal import NodeConnections
 
 extension DeploymentStep {
+  /// The units that nearly every switch of a NixOS system restarts or reloads, without any effect on its services.
+  private static let housekeepingUnits: Set<String> = [
+    "dbus-broker.service", "dbus.service", "imagegen-links.service", "systemd-tmpfiles-resetup.service",
+  ]
+
+  /// The phrases that say what happens to units. NixOS's housekeeping comes last, so that it hides no service.
+  var unitNotes: [String] {
+    let isRoutine = { (unit: String) in activation != nil && Self.housekeepingUnits.contains(unit) }
+    let reloadVerb = hasUnpredictableRestarts ? "reloads or restarts" : "reloads"
+    let unitLists = [
+      ("restarts", restartedUnits.filter { !isRoutine($0) }),
+      (reloadVerb, reloadedUnits.filter { !isRoutine($0) }), ("stops", stoppedUnits),
+      ("does not restart", activation?.skips ?? []), ("adds", systemPreview?.addedUnits ?? []),
+      ("routinely restarts", restartedUnits.filter(isRoutine)),
+      ("routinely reloads", reloadedUnits.filter(isRoutine)),
+    ]
+    return unitLists.filter { !$1.isEmpty }.map { "\($0) \($1.joined(separator: ", "))" }
+  }
+
   /// The absolute paths that the step adds, changes or removes.
   var changedFiles: [String] { effect.map { ($0.added + $0.changed + $0.removed).map { "/" + $0 } } ?? [] }
 

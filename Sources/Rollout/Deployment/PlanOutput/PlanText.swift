@@ -132,14 +132,7 @@ public struct PlanText {
     {
       cells.append("other content, same sequence")
     }
-    let reloadVerb = step.hasUnpredictableRestarts ? "reloads or restarts" : "reloads"
-    let unitLists = [
-      ("restarts", step.restartedUnits), (reloadVerb, step.reloadedUnits), ("stops", step.stoppedUnits),
-      ("does not restart", step.activation?.skips ?? []), ("adds", step.systemPreview?.addedUnits ?? []),
-    ]
-    for (verb, units) in unitLists where !units.isEmpty {
-      cells.append("\(verb) \(units.joined(separator: ", "))")
-    }
+    cells += step.unitNotes
     if step.activation != nil, step.restartedUnits.isEmpty, step.reloadedUnits.isEmpty {
       cells.append("its dry run restarts nothing")
     }
