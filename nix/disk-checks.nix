@@ -8,6 +8,7 @@
     ./disk-guard.nix
     ./disk-keys.nix
     ./disk-memory.nix
+    ./disk-names.nix
   ];
 
   warnings = map (

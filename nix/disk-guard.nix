@@ -39,11 +39,8 @@ let
     + lib.concatStrings (map (content: "keep ${name} ${content}\n") (kept disk))
     + lib.optionalString (disk.label or null != null) "label ${name} ${disk.label}\n"
   );
-  # A disko file may name a partition as its disk, whose own volume group would then seem to be on another.
-  groups = if said == { } then [ ] else plan.groups;
   facts =
     diskFacts
-    + lib.concatStrings (map (group: "group ${group.name}\n") groups)
     + lib.concatStrings (map (fact: fact + "\n") installation.facts or [ ])
     + lib.optionalString (config.imagegen.refusesUnrecognisedDisks or false) "unrecognised refuse\n";
   # As functions: some of disko's scripts are copied to a machine without what they refer to.
@@ -56,6 +53,7 @@ let
         "fit"
         "forget"
         "mark"
+        "names"
         "sectors"
       ]
   );

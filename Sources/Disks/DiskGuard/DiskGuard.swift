@@ -10,7 +10,8 @@ public enum DiskGuard {
     ("imagegen-decide", Resource.imagegenDecide), ("imagegen-disks", Resource.imagegenDisks),
     ("imagegen-fact", Resource.imagegenFact), ("imagegen-fit", Resource.imagegenFit),
     ("imagegen-forget", Resource.imagegenForget), ("imagegen-is", Resource.imagegenIs),
-    ("imagegen-mark", Resource.imagegenMark), ("imagegen-sectors", sectorsProgram),
+    ("imagegen-mark", Resource.imagegenMark), ("imagegen-names", Resource.imagegenNames),
+    ("imagegen-sectors", sectorsProgram),
   ]
 
   /// The text of `imagegen-sectors`. Debian's installer brings its own copy, because the boot image may be older.
@@ -37,7 +38,16 @@ public enum DiskGuard {
         lines.append("physical-volume \(group) " + sources.joined(separator: " "))
       }
     }
-    return lines
+    return lines + (node.target.isNixOS ? namesOfDevices(in: plan) : [])
+  }
+
+  /// Returns the facts about the names by which disko and NixOS find devices. Debian uses only UUIDs of its own.
+  ///
+  /// They let a machine refuse before it starts an installer. The flake's guard takes the names from disko itself.
+  private static func namesOfDevices(in plan: DiskPlan) -> [String] {
+    let partitions = plan.disks.filter { $0.keep == nil }.flatMap(\.partitions).filter { $0.content != nil }
+    return partitions.map { "partition-label \($0.label)" } + plan.arrays.map { "array \($0.name)" }
+      + plan.pools.map { "pool \($0.name.value)" }
   }
 
   /// The fact that makes a boot image refuse an additional disk with data that has no signature.

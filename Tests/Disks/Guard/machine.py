@@ -71,9 +71,9 @@ def boot_parts():
 
 
 @functools.cache
-def published(**profile):
+def published(target=DEBIAN, **profile):
     """The guard's programs and the node's facts from its boot image."""
-    path, parts = project(DEBIAN, **profile), boot_parts()
+    path, parts = project(target, **profile), boot_parts()
     imagegen(f"publish --all --to root --server 192.168.100.1 --kernel {parts}/kernel --modules {parts}/modules", path)
     shell("for file in root/store/sha256/*/*/*; do bsdtar -xf $file '*sbin/imagegen-*' '*imagegen/node' || :; done", path)
     return path
@@ -185,10 +185,13 @@ class MachineCase(unittest.TestCase):
     def medium(self, wipe="", **profile):
         return self.network(wipe, "source medium\nissued 100\n", **profile)
 
+    def guarded_script(self, **profile):
+        return disko_script(**profile)
+
     def disko(self, wipe="", is_dry=True, **profile):
         self.boot()
         (self.path / "run/wipe").write_text(wipe.replace(",", "\n") + "\n")
-        (self.path / "disko").write_text(disko_script(**profile))
+        (self.path / "disko").write_text(self.guarded_script(**profile))
         before = {disk.name: self.ends(disk.name) for disk in sorted((self.path / "block").iterdir())}
         result = self.type("bash disko", check=False)
         if result.returncode:

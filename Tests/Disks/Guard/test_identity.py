@@ -1,8 +1,6 @@
 """How a profile names its machine and its disks, and what keeps a machine from fitting."""
 
-import struct
-
-from machine import DEBIAN, MIB, NIXOS, MachineCase, bay, imagegen, project, shell
+from machine import DEBIAN, NIXOS, MachineCase, bay, imagegen, project, shell
 
 SERIALS = {"first": "serial: sdA", "second": "serial: B"}
 
@@ -51,16 +49,3 @@ class Identity(MachineCase):
             self.type(f"echo {start}-9d5e-0a1b2c3d4e5f >dmi/product_uuid")
             said = self.network(facts="uuid 520a1e3f-4b7a-394c-9d5e-0a1b2c3d4e5f\n")
             self.assertIn("format format" if fits else "its firmware has the uuid", said)
-
-    def test_a_spare_disk_with_the_same_volume_group_does_not_fit(self):
-        self.blank("vdc")
-        self.partition("vdc", "disk-main-pv")
-        # lvm writes only to block devices. The first text is from before a renaming.
-        self.write("vdc", MIB + 512, b"LABELONE" + bytes(16) + b"LVM2 001")
-        self.write("vdc", MIB + 4096 + 40, struct.pack("<Q", 1536))
-        self.write("vdc", MIB + 4096 + 512, b"other {\n".ljust(1024, b"\0") + b"pool {\n")
-        for way in self.network, self.running:
-            self.assertRegex(way(), "vdc .* volume group named pool too.*disk.group")
-        self.assertEqual(self.network(first=bay(1) + ", group: other"), "format format")
-        self.swap("vda", "vdc")
-        self.assertEqual(self.network(), "format format")

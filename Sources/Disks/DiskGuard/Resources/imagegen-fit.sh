@@ -107,23 +107,5 @@ while read -r disk name own bytes; do
 done < "$run/plain"
 [ "$unfit" = 0 ] || exit 1
 imagegen-sectors --check || unfit=1
-
-# volume_group DISK SECTOR: that of a physical volume which begins there. The boot image has no lvm. The label is in the
-# second sector, and the header in the ninth says where the text is that begins with the group's name.
-volume_group() {
-  sector() { dd if="${IMAGEGEN_DEVICES:-/dev}/$1" bs=512 skip="$2" count=1 2> /dev/null; }
-  sector "$1" $(($2 + 1)) | tr -c -d 'A-Z0-9' | grep -q '^LABELONE.*LVM2001' || return
-  offset=$(sector "$1" $(($2 + 8)) | od -A n -t u4 -j 40 -N 4)
-  sector "$1" $(($2 + 8 + ${offset:-0} / 512)) | sed -n '1s/ {$//p'
-}
-# A system does not boot with two volume groups of one name.
-for group in $(imagegen-fact group); do
-  while read -r other _; do
-    if grep -q -F " $other " "$run/matched"; then continue; fi
-    for start in 0 $(cat "$block/$other"/*/start 2> /dev/null); do
-      [ "$(volume_group "$other" "$start")" != "$group" ] ||
-        wrong "$other is not in the profile and has a volume group named $group too; take the disk out, or set disk.group to another name"
-    done
-  done < "$run/found"
-done
+imagegen-names || unfit=1
 exit $unfit
