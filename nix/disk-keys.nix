@@ -2,12 +2,14 @@
 {
   config,
   lib,
+  options,
   utils,
   ...
 }:
 let
   items = map (item: item.value) (import ./disk-contents.nix config.disko.devices);
   inherit (config.boot) initrd;
+  inherit (import ./initrd-kind.nix { inherit config options; }) hasSystemd;
 
   zfsOptionsOf =
     item:
@@ -63,7 +65,7 @@ let
   # A unit or a command of the user's may fetch the key.
   bootCommands =
     map (service: service.script) (builtins.attrValues initrd.systemd.services)
-    ++ lib.optionals (!initrd.systemd.enable) [
+    ++ lib.optionals (!hasSystemd) [
       initrd.preLVMCommands
       initrd.postDeviceCommands
     ];
@@ -101,7 +103,7 @@ let
     name: device:
     lib.optional
       (
-        !initrd.systemd.enable
+        !hasSystemd
         && device.keyFile != null
         && !device.fallbackToPassword
         && device.preOpenCommands == ""

@@ -8,7 +8,7 @@
   ...
 }:
 let
-  hasSystemd = config.boot.initrd.systemd.enable;
+  inherit (import ./initrd-kind.nix { inherit config options; }) hasSystemd isSelectable;
   pools = config.disko.devices.zpool or { };
   isEncrypted =
     pool:
@@ -60,8 +60,8 @@ let
     ${awaited "zfs" pool}
     while dataset=$(awaited) && [ -n "$dataset" ]; do zfs load-key -- "$dataset" || sleep 1; done
   '';
-  # The initrd without systemd is on its way out of NixOS. For LUKS it has no limit.
-  scripted = lib.optionalAttrs (options.boot.initrd ? postResumeCommands) {
+  # The initrd without systemd has no limit for LUKS.
+  scripted = lib.optionalAttrs (isSelectable && options.boot.initrd ? postResumeCommands) {
     postResumeCommands = lib.mkIf (!hasSystemd && early != [ ] && insists) (
       lib.mkAfter (builtins.concatStringsSep "" (map loop early))
     );

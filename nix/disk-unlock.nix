@@ -3,11 +3,13 @@
 {
   config,
   lib,
+  options,
   pkgs,
   ...
 }:
 let
   cfg = config.imagegen.unlock;
+  inherit (import ./initrd-kind.nix { inherit config options; }) isSelectable;
   # A copy is on the boot partition, which is not encrypted: the key of the running system must not be there. Beside that
   # key it stays where the root directory starts empty.
   hostKey = "${dirOf (lib.head config.services.openssh.hostKeys).path}/initrd_host_ed25519_key";
@@ -79,7 +81,9 @@ in
   };
 
   config = lib.mkMerge [
-    (lib.mkIf (cfg.tpm || cfg.sshPort != null) { boot.initrd.systemd.enable = true; })
+    (lib.mkIf (cfg.tpm || cfg.sshPort != null) {
+      boot.initrd.systemd = lib.optionalAttrs isSelectable { enable = true; };
+    })
     (lib.mkIf (cfg.sshPort != null) {
       boot.initrd = {
         availableKernelModules = cards;

@@ -3,6 +3,7 @@
 {
   config,
   lib,
+  options,
   utils,
   ...
 }:
@@ -11,7 +12,7 @@ let
   locked = config.boot.initrd.luks.devices;
   pools = config.disko.devices.zpool or { };
   # The initrd without systemd asks for all passphrases before it waits for anything.
-  hasLimits = config.boot.initrd.systemd.enable;
+  hasLimits = (import ./initrd-kind.nix { inherit config options; }).hasSystemd;
 
   # Disks and their partitions keep the limit: if one is missing, no passphrase brings it back.
   partitions =

@@ -54,7 +54,7 @@ let
       )
     )
     ++ lib.subtractLists keysOfDisko config.imagegen.installation.keyFiles;
-  # disko's test creates these itself, and puts the first into the initrd.
+  # disko's test creates these itself.
   keysOfDisko = [
     "/tmp/secret.key"
     "/tmp/additionalSecret.key"

@@ -2,6 +2,8 @@
 
 A whole nixpkgs is copied unchanged. The small one that Tests/suites.toml names needs two repairs: its owner has commented
 out most of the list of modules, and some copies lack Haskell's package list, which is the largest file.
+
+With $WITHOUT_SCRIPTED_INITRD, the copy stands in for NixOS 26.11, which has removed `boot.initrd.systemd.enable`.
 """
 
 import fcntl
@@ -17,6 +19,11 @@ COPIES = HERE.parents[2] / ".build/nixpkgs-copies"
 MODULE_LIST = "nixos/modules/module-list.nix"
 HASKELL_PACKAGES = "pkgs/development/haskell-modules/hackage-packages.nix"
 PACKAGE_SET = "pkgs/top-level/default.nix"
+HAS_SCRIPTED_INITRD = not os.environ.get("WITHOUT_SCRIPTED_INITRD")
+REMOVAL = '(lib.mkRemovedOptionModule [ "boot" "initrd" "systemd" "enable" ] "The initrd always runs systemd.")'
+# These modules have shorter names for `config.boot.initrd.systemd`.
+INITRD_REFERENCES = {f"system/boot/{name}.nix": r"\bsystemd" for name in ("clevis", "luksroot")} | {
+    f"system/boot/systemd/{name}.nix": r"\binitrd\.systemd|\bcfg" for name in ("fido2", "initrd", "tpm2")}
 
 
 def find_source(variable, *required_files):
@@ -57,11 +64,25 @@ def copy_with_repairs(source, copy):
         shutil.copy(HERE / "without-haskell.nix", copy / PACKAGE_SET)
 
 
+def remove_initrd_option(copy):
+    """Gives the option a private name in NixOS's own modules, and declares the former name as removed."""
+    for file in (copy / "nixos/modules").rglob("*.nix"):
+        text = file.read_text()
+        references = INITRD_REFERENCES.get(file.relative_to(copy / "nixos/modules").as_posix(), r"\binitrd\.systemd")
+        changed = re.sub(rf"({references})\.enable\b", r"\1.privateEnable", text)
+        if 'enable = mkEnableOption "systemd in initrd"' in text:
+            changed = changed.replace('enable = mkEnableOption "systemd in initrd"', 'privateEnable = mkEnableOption "systemd in initrd"')
+            changed = changed.replace("\n  imports = [", f"\n  imports = [ {REMOVAL}", 1)
+        if changed != text:
+            file.unlink()
+            file.write_text(changed)
+
+
 @functools.cache
-def nixpkgs_directory():
+def nixpkgs_directory(has_scripted_initrd=HAS_SCRIPTED_INITRD):
     """Returns the directory of the copy, which is kept for later runs."""
     source = find_source("NIXOS_SOURCE", "flake.nix", "lib/default.nix", MODULE_LIST, PACKAGE_SET)
-    directory = COPIES / fingerprint(source)
+    directory = COPIES / (fingerprint(source) + ("" if has_scripted_initrd else "-without-scripted-initrd"))
     COPIES.mkdir(parents=True, exist_ok=True)
     with (COPIES / "lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
@@ -70,5 +91,7 @@ def nixpkgs_directory():
             if unfinished.exists():
                 shutil.rmtree(unfinished)
             copy_with_repairs(source, unfinished)
+            if not has_scripted_initrd:
+                remove_initrd_option(unfinished)
             unfinished.rename(directory)
     return directory

@@ -27,6 +27,14 @@ class OldModules(FlakeCase):
         self.assertIn("-nixos-system-node01-", system)
         self.assertIn("diskoScript", script)
 
+    def test_an_encrypted_node_gets_the_initrd_with_systemd_only_to_unlock_with_its_tpm(self):
+        profiles, choice = self.work / "profiles/disks/luks-ext4", "nixosConfigurations.node01.config.boot.initrd.systemd.enable"
+        self.assertIs(evaluate(self.build(profiles) / "flake", f"builtins.deepSeq ({NODE}) {choice}", nixpkgs=self.nixpkgs), False)
+        node = profiles / "nodes/node01.yaml"
+        node.write_text(node.read_text().replace("\ndisk:\n", "\ndisk:\n  unlock: {ways: [tpm]}\n"))
+        # Today's packages cannot make the old initrd with systemd, so that system is not instantiated.
+        self.assertIs(evaluate(self.build(profiles) / "flake", choice, nixpkgs=self.nixpkgs), True)
+
     def test_an_option_that_they_lack_fails(self):
         module = self.flake / "modules/deploy-access.nix"
         module.rename(module.with_name("original.nix"))

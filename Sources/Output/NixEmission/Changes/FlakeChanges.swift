@@ -121,10 +121,10 @@ extension NixEmission {
     case "closed-ports.nix": NixOptions.firewall
     case "await-disk.sh", "data-disks.nix":
       ChangeMeaning(.content, "nodes with data disks wait differently at the next boot")
-    case "disk-retry.nix", "disk-wait.nix":
+    case "disk-retry.nix", "disk-wait.nix", "initrd-kind.nix":
       ChangeMeaning(.content, "encrypted nodes wait differently at the next boot")
     case "disk-boot.nix", "disk-checks.nix", "disk-contents.nix", "disk-formats.nix", "disk-guard",
-      "disk-guard.nix", "disk-keys.nix", "disk-memory.nix", "disk-plan.nix":
+      "disk-guard.nix", "disk-keys.nix", "disk-memory.nix", "disk-names.nix", "disk-plan.nix":
       ChangeMeaning(.content, "changes the disk check of the next installation")
     case "disk-unlock.nix":
       ChangeMeaning(.content, "nodes with `unlock` open their disks differently at the next boot")

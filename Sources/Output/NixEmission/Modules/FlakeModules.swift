@@ -15,8 +15,12 @@ struct FlakeModules {
     "data-disks.nix": ["await-disk.sh"],
     "disk-checks.nix": [
       "disk-boot.nix", "disk-contents.nix", "disk-formats.nix", "disk-keys.nix", "disk-memory.nix",
+      "disk-names.nix", "initrd-kind.nix",
     ],
     "disk-guard.nix": ["disk-plan.nix"] + ModuleTexts.guardPrograms.map(\.name),
+    "disk-retry.nix": ["initrd-kind.nix"],
+    "disk-unlock.nix": ["initrd-kind.nix"],
+    "disk-wait.nix": ["initrd-kind.nix"],
     "stale-links.nix": ["prune-links.sh"],
   ]
   /// The services whose first-boot steps have an option in `step-switches.nix`.

@@ -33,7 +33,8 @@ let
   active = all: filter (one: one.condition or true) (unwrap (filter (one: one.condition or true) all));
 
   describe = declarations: all:
-    if any (one: one ? declared) declarations then { definitions = catAttrs "value" (active all); }
+    if any (one: one ? declared) declarations then
+      intersectAttrs { default = null; } (head (catAttrs "declared" declarations)) // { definitions = catAttrs "value" (active all); }
     else zipAttrsWith (name: inner: describe inner (below name all)) declarations;
 
   merge = special: path: declarations: all:
