@@ -21,6 +21,7 @@ import Testing
 
   @Test func `the offered command keeps directories and decisions`() throws {
     try Workplace.with { place in
+      try place.replaceExampleKey()
       try place.require("secrets", "plasmacloud")
       try place.require("build", "plasmacloud", "--out", "my out")
       let plan = try place.require(

@@ -125,6 +125,7 @@ import Testing
   @Test func `a plan fits 80 columns, and its command stays whole`() throws {
     try Workplace.with { place in
       let out = "the results of the last build of all fleets"
+      try place.replaceExampleKey()
       try place.require("secrets", "plasmacloud")
       try place.require("build", "plasmacloud", "--out", out)
       let plan = try place.require("deploy", "plasmacloud", "--offline", "--out", out, "--reboot", "needed")

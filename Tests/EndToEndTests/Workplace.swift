@@ -1,5 +1,5 @@
-import Host
 import Encodings
+import Host
 import Repository
 import Testing
 
@@ -102,6 +102,11 @@ struct Workplace {
     let former = try text(path)
     try #require(former.contains(old), "\(path) has no \(old)")
     try HostFile.write(Array(former.replacing(old, with: new).utf8), to: folder + "/" + path, mode: 0o644)
+  }
+
+  /// Gives PlasmaCloud another ssh key than that of the examples, which `deploy` refuses.
+  func replaceExampleKey() throws {
+    try edit("profiles/plasmacloud/fleet.yaml", "IB6tWyKlR4FX9iA6", "IB6tMadeUpForTes")
   }
 
   /// Gives plasmacloud a known commit, without Nix.

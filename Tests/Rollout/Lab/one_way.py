@@ -99,6 +99,8 @@ class OneWay(LabCase):
 class Restores(BackupCase):
     """A backup remembers the one-way tasks that have changed its data."""
 
+    backup_settings = ""
+
     def release(self, name, task="", works=True):
         (self.project / "app/serve").write_text(PROGRAM % (name, "exec sleep infinity" if works else "exit 1"))
         self.write({"services/notes.yaml": APP.replace("../../start", "../../app, executable: serve") + task})
@@ -115,10 +117,12 @@ class Restores(BackupCase):
 
     def test_the_old_program_does_not_start_on_restored_data(self):
         self.repository("")
-        self.write({"fleet.yaml": FLEET["fleet.yaml"], "nodes/web1.yaml": FLEET["nodes/web1.yaml"].replace("db, shop", "notes")})
+        self.write({"fleet.yaml": FLEET["fleet.yaml"], "nodes/web1.yaml": FLEET["nodes/web1.yaml"].replace("db, shop", "notes, other"),
+                    "services/other.yaml": OTHER})
         retarget(self.profiles)
         self.release("old")
-        self.type(f"""imagegen init --backup; sed -i 's/notes]/notes, backup]/' profiles/shop/nodes/web1.yaml; {COMMIT}
+        self.type(f"""imagegen init --backup; sed -i 's/other]/other, backup]/' profiles/shop/nodes/web1.yaml
+            echo '{self.backup_settings}' >>profiles/shop/services/backup.yaml; {COMMIT}
             imagegen lab up; imagegen lab deploy shop --yes --start-empty; imagegen lab run web1 restic -- init""")
         # The task runs, although its release fails.
         self.release("broken", TASK, works=False)
@@ -137,3 +141,9 @@ class Restores(BackupCase):
         self.assert_refused()
         self.type("imagegen lab deploy shop --yes --skip ND049")
         self.assertIn("old sees 2", self.on("cat /var/lib/notes/log"))
+
+
+class RestoresDuringSwitch(Restores):
+    """A restore that needs a running service, as that of a database does, comes in the middle of the switch."""
+
+    backup_settings = "requires: [other.ready]"
