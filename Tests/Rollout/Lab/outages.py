@@ -141,7 +141,7 @@ class Sockets(OutageCase):
     def test_a_socket_comes_keeps_connections_moves_and_goes(self):
         self.write("broken", start="raise OSError()")
         self.assertRegex(self.lab.deploy(status=1), r"(?s)outage: web has one node.*\(restarts: 1\)")
-        self.assertRegex(self.lab.run("imagegen restart web"), r"outage: web has one node, .* restart;\s+see `imagegen explain socket`")
+        self.assertRegex(self.lab.run("imagegen restart web --dry-run"), r"outage: web has one node, .* restart;\s+see `imagegen explain socket`")
 
         held = {"port": {"socket": True}, "try_first": True}
         self.write("deaf", **held, command=["/usr/bin/false"])

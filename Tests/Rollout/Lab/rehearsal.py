@@ -156,7 +156,7 @@ class App(UserCase):
     def test_5_a_hook_learns_of_the_lab_and_offered_commands_stay_in_it(self):
         self.type("""printf '#!/bin/sh\\ncat >~/told\\n' >profiles/shop/notify; chmod +x profiles/shop/notify
             echo 'rollout: {after: ./notify}' >>profiles/shop/fleet.yaml; git add -A; git commit -qm hook""")
-        self.assertIn("`imagegen lab deploy shop --yes`", self.type("imagegen lab deploy"))
+        self.assertIn("`imagegen lab deploy shop --yes`", self.type("imagegen lab deploy --dry-run"))
         self.type("imagegen lab deploy shop --yes")
         self.assertIs(json.loads((self.home / "told").read_text())["lab"], True)
 

@@ -50,7 +50,7 @@ class Team(TeamCase):
         pins = " ".join(f"--pin {node}={lab.fingerprint(node)}" for node in lab.nodes)
         self.by("one", f"""cp -r $LAB/project/profiles .; echo /out/ > .gitignore; imagegen secrets set token < $LAB/planted
             for name in one two; do imagegen operators add $name $LAB/homes/$name/.ssh/id_ed25519.pub; done
-            imagegen operators key > $LAB/variable; imagegen deploy shop {pins}; {PUSH}; imagegen deploy shop --yes""")
+            imagegen operators key > $LAB/variable; imagegen deploy shop --dry-run {pins}; {PUSH}; imagegen deploy shop --yes""")
         secrets = lab.on("node01", SECRETS)
 
         self.by("two", self.release(2))
