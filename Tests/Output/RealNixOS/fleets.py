@@ -121,8 +121,8 @@ class Checks(ExampleCase):
 
     def test_a_wrong_test_script_fails(self):
         driver = {"driverCommands": 'echo "machine = create_fake_qemu_machine()" >> testScriptWithTypes'}
-        self.assertEqual(vm_scripts.find_errors(driver | {"script": 'machine.succeed("true")'}, nixpkgs_directory()), "")
-        self.assertIn("suceed", vm_scripts.find_errors(driver | {"script": 'machine.suceed("true")'}, nixpkgs_directory()))
+        self.assertEqual(vm_scripts.find_errors(driver | {"script": 'machine.succeed("true")'}, nixpkgs_directory(), disko_directory()), "")
+        self.assertIn("suceed", vm_scripts.find_errors(driver | {"script": 'machine.suceed("true")'}, nixpkgs_directory(), disko_directory()))
 
     def test_only_equal_units_compare_as_equal(self):
         self.call(sys.executable, EVALUATION / "compare.py", "test")

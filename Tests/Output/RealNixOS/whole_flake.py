@@ -10,7 +10,7 @@ import unittest
 
 import yaml
 from nixpkgs_copy import find_source, nixpkgs_directory
-from real_nixos import ROOT, evaluate
+from real_nixos import ROOT, disko_directory, evaluate
 
 EVALUATION = ROOT / "Tests/Output/NixEvaluation"
 sys.path.append(str(EVALUATION))
@@ -123,7 +123,7 @@ class FlakeCase(unittest.TestCase):
         errors = self.compare_systems(flake, profiles)
         paths = [*flake.list_vm_tests().values(), *further_tests]
         for path in paths:
-            if text := vm_scripts.find_errors(flake.instantiate_vm_test(path), nixpkgs_directory()):
+            if text := vm_scripts.find_errors(flake.instantiate_vm_test(path), nixpkgs_directory(), disko_directory()):
                 errors.append(f"{path}: {text}")
         print(f"\n{flake.directory.parent.name}: {len(flake.contents['configurations'])} systems, {len(paths)} tests in virtual machines")
         if errors:
