@@ -23,7 +23,7 @@ public struct TrackedSecrets {
     report.merge(
       findings(in: outputDirectory) { path in
         let parts = path.split(separator: "/")
-        guard parts.count > 2, ["extra-files", "disk-keys"].contains(parts[1]) else { return false }
+        guard parts.count > 2, SecretDirectories.names.contains(String(parts[1])) else { return false }
         return !path.hasSuffix(".crt") && !path.hasSuffix(".pub")
       })
     return report

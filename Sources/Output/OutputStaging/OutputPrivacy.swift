@@ -1,9 +1,13 @@
 public import Host
+internal import SecretStore
 
 /// Keeps the secrets in `out/FLEET` away from git, and their digests away from other users.
 public struct OutputPrivacy {
-  private static let secretDirectories: [String] = ["extra-files", "disk-keys"]
   private static let digestFiles: [String] = [NodeManifest.name, NodeManifest.sumsName]
+  private static let privatePatterns: [String] = (SecretDirectories.names.map { $0 + "/" } + digestFiles).map
+  {
+    "/*/" + $0
+  }
 
   private let fleet: String
   private let outputDirectory: String
@@ -14,30 +18,37 @@ public struct OutputPrivacy {
     self.outputDirectory = outputDirectory
   }
 
-  /// Protects the output that an earlier version has written. A directory with other people's files stays as it is.
+  /// Protects the output that an earlier version has written. Git still sees other people's files in it.
   public func protectEarlierOutput() throws(HostError) {
     let path = outputDirectory + "/" + fleet
     guard try HostFile.status(path)?.kind == .directory,
-      try HostFile.status(path + "/" + IgnoreFile.name) == nil,
-      try OwnWork.objection(toReplacingResults: path) == nil
+      try HostFile.status(path + "/" + IgnoreFile.name) == nil
     else { return }
-    for entry in try HostFile.list(path) { try hideDigests(in: path + "/" + entry.name) }
-    try hideFromGit(path)
+    var hasSecrets = false
+    for entry in try HostFile.list(path) where try hideDigests(in: path + "/" + entry.name) {
+      hasSecrets = true
+    }
+    if try OwnWork.objection(toReplacingResults: path) == nil {
+      try hideFromGit(path)
+    } else if hasSecrets {
+      try IgnoreFile.ignoreContent(of: path, matching: Self.privatePatterns)
+    }
   }
 
   /// Makes a directory with the fleet's output ignore itself, or only its private files if the user commits the others.
   func hideFromGit(_ path: String) throws(HostError) {
-    let privatePatterns = (Self.secretDirectories.map { $0 + "/" } + Self.digestFiles).map { "/*/" + $0 }
     let isCommitted = try IgnoreFile.admits(fleet, in: outputDirectory)
-    try IgnoreFile.ignoreContent(of: path, matching: isCommitted ? privatePatterns : ["*"])
+    try IgnoreFile.ignoreContent(of: path, matching: isCommitted ? Self.privatePatterns : ["*"])
   }
 
-  private func hideDigests(in nodeDirectory: String) throws(HostError) {
-    guard try HostFile.status(nodeDirectory)?.kind == .directory else { return }
+  /// Closes the lists of digests in a node's output, and returns whether the directory is one that has secrets.
+  private func hideDigests(in nodeDirectory: String) throws(HostError) -> Bool {
+    guard try HostFile.status(nodeDirectory)?.kind == .directory else { return false }
     let names = try HostFile.list(nodeDirectory).map(\.name)
-    guard names.contains(where: Self.secretDirectories.contains) else { return }
+    guard names.contains(where: SecretDirectories.names.contains) else { return false }
     for name in Self.digestFiles where names.contains(name) {
       try HostFile.setMode(0o600, of: nodeDirectory + "/" + name)
     }
+    return true
   }
 }

@@ -48,6 +48,12 @@ class Git(SecretCase):
         self.assertEqual(self.addable_secrets(), [])
         self.assertEqual(self.type("stat -c %a out/shop/n1/{manifest.json,SHA256SUMS}").split(), ["600", "600"])
 
+    def test_a_build_that_meets_a_foreign_file_hides_the_secrets_beside_it(self):
+        self.type("imagegen build; rm out/.gitignore out/shop/.gitignore; echo mine >out/shop/notes.txt")
+        self.type("imagegen build", 1)
+        self.assertIn("out/shop/notes.txt", self.addable_secrets())
+        self.assertNotRegex(" ".join(self.addable_secrets()), "extra-files|manifest.json")
+
     def test_a_store_that_cannot_be_hidden_fails_the_build_unless_git_ignores_it_anyway(self):
         self.type("rm secrets/.gitignore secrets/shop/.gitignore")
         build = "unshare --map-root-user --mount sh -ec 'mount --bind -o ro secrets secrets; imagegen build'"

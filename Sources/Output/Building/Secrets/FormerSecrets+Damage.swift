@@ -3,10 +3,10 @@ internal import Digests
 internal import Encodings
 internal import Host
 internal import OutputStaging
+internal import SecretStore
 
 extension FormerSecrets {
   /// The directories of a node's output that get files of the store.
-  private static let secretDirectories: [String] = ["disk-keys", "extra-files"]
 
   /// Throws if the manifest is damaged and the new tree lacks a possible secret that the manifest no longer describes.
   ///
@@ -14,7 +14,7 @@ extension FormerSecrets {
   func checkManifest(beforeReplacingWith tree: ArtifactTree) throws(StagingError) {
     let lostFile = try StagingError.host { () throws(HostError) -> String? in
       guard try HostFile.status(directory)?.kind == .directory else { return nil }
-      for path in Self.secretDirectories {
+      for path in SecretDirectories.names {
         if let file = try firstFile(at: path, missingFrom: tree) {
           return try isManifestIntact() ? nil : file
         }
