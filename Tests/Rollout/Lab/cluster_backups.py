@@ -223,6 +223,7 @@ class ReplacedMember(ClusterCase):
 
         # A member's directory stays in the backup when the job no longer stops the member.
         self.configure('STOP: ""')
+        self.type("echo 'safe-to-copy: true' >>profiles/registry/services/kv.yaml")
         for skipped in ["/var/lib/notes"], ["/var/lib/kv", "/var/lib/notes"]:
             self.configure(f"SKIP: {' '.join(skipped)}")
             plan = self.type("imagegen lab deploy registry --dry-run")

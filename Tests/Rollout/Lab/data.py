@@ -109,7 +109,7 @@ class Slips(DataCase):
         self.place(web1="", web2="postgresql, cache")
         said = self.lab.deploy(status=1)
         self.assertIn("error[RO130]: web2 would start postgresql without any data", said)
-        self.assertIn("warning[RO130]: web2 would start cache without any data", said)
+        self.assertIn("error[RO130]: web2 would start cache without any data", said)
 
     def test_8_a_directory_inside_the_former_one_is_another(self):
         self.lab.edit("services/memo.yaml", "user: .*\n", "")
