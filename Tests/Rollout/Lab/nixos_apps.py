@@ -93,3 +93,19 @@ class Copying(AppCase):
         self.lab.on("one", "echo 'not a setting' >>/etc/nix/nix.conf")
         self.addCleanup(self.lab.on, "one", "sed -i '$d' /etc/nix/nix.conf")
         self.assertRegex(self.deploy("touch public/third", status=1), "cannot take the release: .*not a setting")
+
+
+class EarlierRootInMemory(AppCase):
+    def test_a_one_way_task_waits_for_a_system_that_keeps_its_hold(self):
+        lab = self.lab
+        lab.on("one", "sed -i /imagegen-holds/d /run/current-system/activate")
+        lab.on("one", "cat >/usr/local/bin/stat; chmod +x /usr/local/bin/stat",
+               text='#!/bin/sh\n[ "$*" != "-f -c %T /etc" ] || exec echo tmpfs\nexec /usr/bin/stat "$@"\n')
+        task = "  migrate: {when: before-rollout, one-way: true, script: touch /var/lib/shop/migrated}\n"
+        lab.edit("services/shop.yaml", "tasks:\n", "tasks:\n" + task)
+        self.assertIn("would forget the one-way task shop.migrate", self.deploy("true", status=1))
+        lab.edit("services/shop.yaml", "  migrate: .*\n", "")
+        self.deploy("echo 'description: the same program' >>../services/shop.yaml")
+        lab.edit("services/shop.yaml", "tasks:\n", "tasks:\n" + task)
+        self.deploy("true")
+        lab.on("one", "test -e /var/lib/shop/migrated")

@@ -130,6 +130,8 @@ extension NixEmission {
       ChangeMeaning(.content, "nodes with `unlock` open their disks differently at the next boot")
     case "first-boot-automation.nix", "step-switches.nix":
       ChangeMeaning(.restart, "reconfigures the first-boot steps")
+    case "one-way-holds.nix":
+      ChangeMeaning(.content, "changes how the hold after a one-way task outlasts a reboot")
     case "restore-hold.nix": NixOptions.restoreHold
     case "rollout-tasks.nix": ChangeMeaning(.content, "changes how migrations and restore tasks are stored")
     case "package.nix": ChangeMeaning(.restart, "the flake builds its packages differently")

@@ -20,7 +20,7 @@ struct ModuleSelection {
     "boot-entries.nix", "closed-ports.nix", "data-disks.nix", "deploy-access.nix", "disk-checks.nix",
     "disk-guard.nix",
     "disk-retry.nix", "disk-unlock.nix", "disk-wait.nix", "etc-conflicts.nix", "existing-units.nix",
-    "first-boot-automation.nix", "stale-links.nix", "vm-option.nix",
+    "first-boot-automation.nix", "one-way-holds.nix", "stale-links.nix", "vm-option.nix",
   ]
 
   var expression: NixExpression {
@@ -61,6 +61,8 @@ struct ModuleSelection {
       "etc-conflicts.nix": !node.ownModules.isEmpty && node.services.contains { !$0.files.isEmpty },
       "existing-units.nix": node.services.contains { $0.existingUnit != nil },
       "first-boot-automation.nix": hasFirstBootSteps,
+      // The system that gets a hold is the one from before the task.
+      "one-way-holds.nix": true,
       // A node without programs may still have the links of its last one.
       "stale-links.nix": true,
     ]

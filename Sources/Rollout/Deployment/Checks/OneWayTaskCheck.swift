@@ -28,8 +28,21 @@ struct OneWayTaskCheck {
             HistoryRules.bypassedTask, message: terminalSafe(message),
             help: suggestions.adviceOnBypassedTask))
       }
+      report.merge(checkHoldsOutlastReboot(in: step))
     }
     return report
+  }
+
+  /// Reports a node that would start its present program after a failed release and a reboot.
+  private func checkHoldsOutlastReboot(in step: DeploymentStep) -> Report {
+    guard step.systemPreview?.losesHolds == true, let hold = step.neededOneWayHolds.first else {
+      return Report()
+    }
+    return step.node.finding(
+      HistoryRules.bypassedTask,
+      message:
+        "has /etc in memory, and its running system would forget the one-way task \(hold.task) at a reboot",
+      help: "first deploy a release with the program that runs now; that system will remember the task")
   }
 
   /// Returns the holds on units that a step would start with the node's present program, or with an earlier one.

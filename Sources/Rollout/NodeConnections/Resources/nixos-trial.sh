@@ -18,8 +18,10 @@ describe_trial() {
   ! is_rebooting || echo 'switch running'
 }
 
+is_in_memory() { stat -f -c %T "$1" | grep -qx -e tmpfs -e ramfs; }
+
 can_count_down_after_boot() {
-  [ -w ${trial_units%/*} ] && ! stat -f -c %T ${trial_units%/*} | grep -qx -e tmpfs -e ramfs &&
+  [ -w ${trial_units%/*} ] && ! is_in_memory ${trial_units%/*} &&
     systemctl show --property=UnitPath --value | grep -qF $trial_units
 }
 

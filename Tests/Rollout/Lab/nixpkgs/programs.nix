@@ -3,6 +3,9 @@ flake: node:
 with builtins;
 let
   lib = {
+    concatLines = lines: concatStringsSep "" (map (line: line + "\n") lines);
+    concatMapAttrs = function: set: foldl' (all: name: all // function name set.${name}) { } (attrNames set);
+    mkIf = condition: value: if condition then value else null;
     escapeShellArgs = words: toString (map (word: "'${word}'") words);
     genAttrs = names: value: listToAttrs (map (name: { inherit name; value = value name; }) names);
     lowPrio = package: package;
@@ -33,16 +36,22 @@ let
   rules = concatStringsSep "" (map (rule: rule + "\n") (concatMap (one: one.systemd.tmpfiles.rules or [ ]) services));
   config = {
     environment.etc."tmpfiles.d".source = rules;
+    # The hosts have the tasks' programs on the usual path.
+    imagegen.tasks = mapAttrs (_: task: { inputs = [ ]; oneWay = false; } // task // { path = [ ]; })
+      (foldl' (all: one: all // one.imagegen.tasks or { }) { } services);
     systemd.services = foldl' (all: one: all // one.systemd.services or { }) { } services;
   };
   self = (import (flake + "/flake.nix")).outputs { inherit self nixpkgs; };
   load = file: let one = import file; in if isFunction one then one (functionArgs one // { inherit config lib pkgs self; }) else one;
   services = map load (load (flake + "/nodes/${node}/services.nix")).imports or [ ];
   packages = concatMap (one: one.environment.systemPackages or [ ]);
+  # An earlier version's flake lacks some.
+  modules = names: map load (filter pathExists (map (name: flake + "/modules/${name}.nix") names));
+  withoutNulls = set: removeAttrs set (filter (name: set.${name} == null) (attrNames set));
 in
 {
-  # An earlier version's flake lacks it.
-  imports = map load (filter pathExists [ (flake + "/modules/stale-links.nix") ]);
+  imports = modules [ "one-way-holds" "stale-links" ]
+    ++ map (module: { environment.etc = withoutNulls module.config.environment.etc; }) (modules [ "rollout-tasks" ]);
   environment.systemPackages = packages services ++ catAttrs "imagegen-install" [ self.packages.x86_64-linux or { } ];
   environment.etc."tmpfiles.d/00-nixos.conf".text = rules;
   # As in nixos/modules/system/boot/systemd/tmpfiles.nix. It does not fail for a link that it cannot make.

@@ -102,7 +102,9 @@ let
       (put "bin/switch-to-configuration" ./switch-to-configuration)
       (put "activate" ./activate)
       (put "install-grub" ./install-grub)
-      (write "activation-scripts" (lines (attrValues config.system.activationScripts)))
+      (write "activation-scripts" (lines (map (script: script.text or script) (attrValues config.system.activationScripts))))
+      # The real script has its snippets inside.
+      "chmod +w $out/activate; sed 's/^/# /' $out/activation-scripts >>$out/activate"
       (write "init-interface-version" "systemd 2")
       (write "kernel-params" (toString config.boot.kernelParams))
       (write "nixos-version" "${config.system.nixos.release}.20260101.0000000")

@@ -6,6 +6,7 @@
     ../../modules/disk-checks.nix
     ../../modules/disk-guard.nix
     ../../modules/first-boot-automation.nix
+    ../../modules/one-way-holds.nix
     ../../modules/stale-links.nix
   ];
 }
