@@ -46,6 +46,7 @@ struct NodeStateCheck {
         MissingDisks(step.node, answer: answer, suggestions: suggestions).report(isForRollout: true))
     }
     report.merge(buildFindings(of: step))
+    report.merge(editFindings(of: step))
     report.merge(installerFindings(of: step))
     report.merge(membershipFindings(of: step))
     report.merge(takeoverFindings(of: step))
@@ -102,22 +103,47 @@ struct NodeStateCheck {
       help: "run `\(suggestions.command(.secrets))`, then `\(suggestions.retry)`")
   }
 
-  /// Reports the errors that the node's installer has found in its files and in the new release.
+  /// Reports the files of the active release that were changed on the node.
+  private func editFindings(of step: DeploymentStep) -> Report {
+    guard step.action == .install, let status = step.answer?.status, !status.isInterrupted else {
+      return Report()
+    }
+    let paths = status.differences + (step.systemPreview?.editedFiles ?? [])
+    guard !paths.isEmpty else { return Report() }
+    let isWaived = plan.options.skippedRules.contains(NodeRule.edit.rawValue)
+    return step.node.finding(
+      RolloutRules.edited, message: "has files that were changed by hand: \(paths.abridged())",
+      help: isWaived
+        ? nil
+        : "copy what you need into the profile, then run `\(suggestions.retry) --skip \(NodeRule.edit.rawValue)` to replace them",
+      severity: isWaived ? .warning : nil)
+  }
+
+  /// Returns the refusals that the installer makes for a bundle, and that nothing on a NixOS node makes for a system.
+  private func systemRefusals(of step: DeploymentStep) -> [NodeRefusal] {
+    guard step.node.system.isWholeSystem, step.changesRelease, let trust = step.answer?.trust else {
+      return []
+    }
+    var refusals: [NodeRefusal] = []
+    let count = step.node.signers.intersection(trust.trusted).count
+    if step.node.system.needsInstaller, trust.threshold > 1, count < trust.threshold {
+      refusals.append(
+        NodeRefusal(
+          .signature, "it has \(count) of the \(trust.threshold) trusted signatures that the node requires"))
+    }
+    guard !plan.options.skippedRules.contains(NodeRule.foreignFile.rawValue) else { return refusals }
+    return refusals
+      + (step.systemPreview?.foreignFiles ?? []).map { path in
+        NodeRefusal(
+          .foreignFile, "a file that does not come from a release is in the way", subject: path,
+          help: "copy what you need into the profile, and remove the file")
+      }
+  }
+
+  /// Reports a node's reasons against the new release.
   private func installerFindings(of step: DeploymentStep) -> Report {
     var report = Report()
     let node = step.node
-    let status = step.answer?.status
-    if step.action == .install, let status, !status.differences.isEmpty, !status.isInterrupted {
-      let isWaived = plan.options.skippedRules.contains(NodeRule.edit.rawValue)
-      report.merge(
-        node.finding(
-          RolloutRules.edited,
-          message: "has files that were changed by hand: \(status.differences.abridged())",
-          help: isWaived
-            ? nil
-            : "copy what you need into the profile, then run `\(suggestions.retry) --skip \(NodeRule.edit.rawValue)` to replace them",
-          severity: isWaived ? .warning : nil))
-    }
     if let error = step.answer?.fault {
       report.merge(
         node.finding(
@@ -129,7 +155,8 @@ struct NodeStateCheck {
     var ignoredRules: [NodeRule?] = [.quorum, .edit] + (step.currentRelease == nil ? [.node] : [])
     // The key handover runs first, and confirms any release that it has left unconfirmed.
     if plan.keyHandover.nodesAwaitingTrust.contains(node.name) { ignoredRules.append(.unconfirmed) }
-    for error in step.bundlePreview?.refusals ?? [] where !ignoredRules.contains(error.rule) {
+    for error in step.bundlePreview?.refusals ?? systemRefusals(of: step)
+    where !ignoredRules.contains(error.rule) {
       report.merge(
         node.finding(
           RolloutRules.refused, message: "refuses the release: \(error.text)",

@@ -113,7 +113,11 @@ struct ReleaseInspector: Sendable {
   private func previewSystem(for step: DeploymentStep) async throws(ConnectionFailure) -> SystemResult {
     let node = step.node
     let units = step.action == .install ? node.profile.existingUnits : []
-    if let preview = try await fleet.shell.preview(system: step.targetDigest, units: units, on: node.host) {
+    let files =
+      step.action == .install ? node.profile.services.flatMap(\.files).map(\.path.value.description) : []
+    if let preview = try await fleet.shell.preview(
+      system: step.targetDigest, units: units, files: files, on: node.host)
+    {
       return .preview(preview)
     }
     progress.updateWait(on: node.name, reason: "Nix to build its system", logsChange: false)
@@ -135,7 +139,8 @@ struct ReleaseInspector: Sendable {
     let outcome = try await fleet.shell.copy(
       system: step.targetDigest, to: node.host, usesCaches: silentCaches.isEmpty)
     if outcome.isDone,
-      let preview = try await fleet.shell.preview(system: step.targetDigest, units: units, on: node.host)
+      let preview = try await fleet.shell.preview(
+        system: step.targetDigest, units: units, files: files, on: node.host)
     {
       return .preview(preview)
     }

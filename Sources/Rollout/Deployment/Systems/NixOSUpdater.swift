@@ -15,10 +15,14 @@ struct NixOSUpdater: NodeUpdater {
 
   /// Protects the new NixOS system from Nix's garbage collection, and copies the host key to where that system
   /// expects it. Planning has already copied the system to the node. A migration before the switch also gets the secrets.
+  /// Other people's files that the system replaces are copied beside their places.
   func stage() async throws(ConnectionFailure) -> Outcome {
     var outcome = try await shell.run(.nixos(["keep", step.targetDigest]), on: host)
     if outcome.isDone, request.tasks.contains(where: { $0.usesStagedRelease && $0.awaitedUnits == nil }) {
       outcome = try await shell.stageSecrets(request.secretsArchive, onNixOS: host)
+    }
+    if outcome.isDone, let files = step.systemPreview?.foreignFiles, !files.isEmpty {
+      outcome = try await shell.run(.nixos(["save_files"] + files), on: host)
     }
     guard outcome.isDone, step.hostKeyDestination != nil else { return outcome }
     return try await shell.run(

@@ -17,6 +17,8 @@ public struct BuiltRelease: Sendable {
   public let bundle: (path: String, size: Int)?
   /// Whether anyone has signed the bundle; `nil` for a NixOS system.
   public let isSigned: Bool?
+  /// The identifiers of the keys that have signed the bundle.
+  private(set) var signers: Set<String> = []
   /// The machine that the system is for. It is set for the user's own flake, where the profile does not
   /// describe the machine.
   public var machine: BuiltRelease.Machine?
@@ -42,6 +44,7 @@ public struct BuiltRelease: Sendable {
     identity = NodeStatus.Release(digest: digest.description, manifest)
     bundle = (directory + "/" + name, size)
     isSigned = start.signatures != nil
+    signers = Set((start.signatures.flatMap { try? BundleSignature.read($0) } ?? []).map(\.keyID))
   }
 
   /// Returns whether a node runs this release, regardless of the secrets that it was installed with.

@@ -69,6 +69,8 @@ public struct FleetNode: Sendable {
   let isInLab: Bool
   /// The release that was built for the node. On NixOS it is `nil` until Nix has evaluated the system.
   @Indirect public var release: BuiltRelease?
+  /// The keys that have signed the node's bundle. On NixOS, the bundle stands for the system of the same build.
+  public let signers: Set<String>
   /// The installer that answers queries if the node's own cannot read its release. See `NodeQuestion`.
   public var spareInstaller: [UInt8] = []
   /// Whether the node's release is damaged, and counts as absent because the operator wants it replaced.
@@ -111,7 +113,10 @@ public struct FleetNode: Sendable {
     stopSeconds = node.services.reduce(0) { total, service in
       total + min(service.start.stopTimeout.value.milliseconds / 1000, Self.maximumServiceSeconds)
     }
-    release = hasRelease ? system.loadRelease(in: "\(buildDirectory)/\(name)") : nil
+    let directory = "\(buildDirectory)/\(name)"
+    let built = hasRelease ? system.loadRelease(in: directory) : nil
+    release = built
+    signers = (built ?? BuiltRelease(nodeDirectory: directory))?.signers ?? []
   }
 
   /// How long it may take to activate a release: its services may stop and start one after another.

@@ -48,6 +48,10 @@ public struct SystemPreview: Hashable, Sendable {
   public let directories: [String]
   /// Those of the units in question that the system does not have.
   public let missingUnits: [String]
+  /// Those of the files in question that the running system has, and that were changed on the node.
+  public let editedFiles: [String]
+  /// Those of the files in question that the node has from elsewhere.
+  public let foreignFiles: [String]
   /// The path at which the system expects the node's ssh host key, if the running system has it elsewhere.
   public let hostKeyDestination: String?
   /// The change of the host ID, if that may keep the node from importing its ZFS pools.
@@ -58,6 +62,8 @@ public struct SystemPreview: Hashable, Sendable {
   public let unchangedTasks: Set<String>
   /// The one-way tasks that have run since the node last had the system.
   public let oneWayTasks: [String]
+  /// Whether a reboot would end a hold, because /etc is in memory and the running system cannot restore it.
+  public let losesHolds: Bool
   /// The accounts that the node has before the switch.
   public let accounts: Set<String>
 
@@ -70,6 +76,7 @@ public struct SystemPreview: Hashable, Sendable {
     said = Array((lists["said"] ?? []).filter { !$0.isEmpty }.suffix(10))
     (bootChanges, missingUnits) = (lists["reboot"] ?? [], lists["lacks"] ?? [])
     (mounts, hasLockedDisks) = (Set(lists["mounts"] ?? []).sorted(), values["disks"] != nil)
+    (editedFiles, foreignFiles) = (lists["file.edited"] ?? [], lists["file.foreign"] ?? [])
     directories = lists["directory"] ?? []
     hostKeyDestination = values["host-key.destination"]
     hostIDChange = HostIDChange(answer)
@@ -77,6 +84,7 @@ public struct SystemPreview: Hashable, Sendable {
     bootDisks = BootLoaderTargets(bootDisksIn: answer)
     unchangedTasks = Set(lists["task.unchanged"] ?? [])
     oneWayTasks = Set(lists["task.one-way"] ?? []).sorted()
+    losesHolds = values["holds"] != nil
     accounts = Set(lists["account"] ?? [])
     addedUnits = Set(lists["adds"] ?? []).sorted()
     (bootsOnce, countsDown) = (values["boots"] != nil, values["counts"] != nil)
@@ -101,12 +109,15 @@ public struct SystemPreview: Hashable, Sendable {
 extension NodeShell {
   /// Asks a node what a system would change; `nil` if that is not in its store.
   ///
-  /// - Parameter units: Units that the system has to have.
-  public func preview(system: String, units: [String], on host: RemoteHost) async throws(ConnectionFailure)
+  /// - Parameters:
+  ///   - units: Units that the system has to have.
+  ///   - files: The absolute paths of files that the system replaces.
+  public func preview(system: String, units: [String], files: [String], on host: RemoteHost)
+    async throws(ConnectionFailure)
     -> SystemPreview?
   {
     let result: HostProgram.Result = try await step(
-      Self.nixosScript(), ["preview", system] + units, on: host, seconds: 300)
+      Self.nixosScript(), ["preview", system] + units + files, on: host, seconds: 300)
     if let reason = AnswerLines(result.output).lists["unreadable"]?.first {
       throw .unreadable(NodeFault(.machine, reason))
     }

@@ -98,7 +98,18 @@ may_have_locked_disks() {
   printf '%s\n' "$formats" "$keys" | grep -qx -e crypto_LUKS -e prompt
 }
 
-# preview SYSTEM UNIT…: lines for `SystemPreview`; none if the node does not have the system.
+# describe_file SYSTEM PATH: says if the switch would replace something that no system has put there.
+describe_file() {
+  [ -e "$2" ] || return 0
+  case $(readlink "$2") in /etc/static/* | /etc/imagegen/* | /nix/store/*) return ;; esac
+  if cmp -s "$2" "/run/current-system$2" || cmp -s "$2" "$1$2"; then return; fi
+  if [ -e "/run/current-system$2" ]; then printf 'file.edited %s\n' "$2"; else printf 'file.foreign %s\n' "$2"; fi
+}
+
+# save_files PATH…: keeps copies of files that the switch replaces.
+save_files() { for file; do cp -a -T --backup=numbered "$file" "$file.before-imagegen" || return; done; }
+
+# preview SYSTEM [UNIT | PATH]…: lines for `SystemPreview`; none if the node does not have the system.
 preview() {
   system=$1
   shift
@@ -120,7 +131,13 @@ preview() {
   done
   ! can_boot_once || echo 'boots once'
   ! can_count_down_after_boot || echo 'counts down'
-  for unit; do may_have_unit "$system" "$unit" || printf 'lacks %s\n' "$unit"; done
+  if is_in_memory /etc && ! grep -q -F /nix/var/imagegen-holds /run/current-system/activate; then echo 'holds lost'; fi
+  for item; do
+    case $item in
+      /*) describe_file "$system" "$item" ;;
+      *) may_have_unit "$system" "$item" || printf 'lacks %s\n' "$item" ;;
+    esac
+  done
   # NixOS does not wait for its own lock, so a plan could make another operator's switch fail.
   said=$(lock --wait 20 && timeout 120 "$system/bin/switch-to-configuration" dry-activate 2>&1 9>&- </dev/null)
   echo "status $?"
