@@ -332,8 +332,10 @@ public struct NodeEntry: Sendable {
   public var hostName: Sourced<DomainName>?
   /// Bootstrap or join, as written; `Fleet.mode(of:)` says what it comes to.
   public var mode: Sourced<ClusterMode>
+  /// Who decides which callers reach its ports.
+  public var firewall: FirewallMode = .disabled
   /// Whether its services' ports are open to those alone whom `from` names.
-  public var hasFirewall = false
+  public var hasFirewall: Bool { firewall == .enabled }
   /// Whether it runs NixOS.
   public var isNixOS: Bool = false
   /// All Ethernet addresses.

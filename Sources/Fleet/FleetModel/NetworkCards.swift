@@ -12,7 +12,7 @@ extension Node {
       switch link.kind {
       case .ethernet(let address): cards.append((address, network))
       case .bond(let members, _): cards += members.map { ($0, network) }
-      case .vlan, .bridge, .unmanaged: break
+      case .named, .wired, .vlan, .bridge, .unmanaged: break
       }
     }
     return cards.filter { seen.insert($0.address.value).inserted }
@@ -24,10 +24,17 @@ extension Node {
         switch other.kind {
         case .vlan(_, let parent): parent.value == link
         case .bridge(let members): members.contains { $0.value == link }
-        case .ethernet, .bond, .unmanaged: false
+        case .ethernet, .named, .wired, .bond, .unmanaged: false
         }
       if isAbove, let network = other.networks.first { return network.name.value }
     }
     return nil
+  }
+}
+
+extension Link {
+  /// The name that the system gives the card, if the profile identifies it in that way.
+  public var interfaceName: Sourced<String>? {
+    if case .named(let name) = kind { name } else { nil }
   }
 }

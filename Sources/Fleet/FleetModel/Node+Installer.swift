@@ -22,7 +22,7 @@ extension Link {
     case .vlan: "VLAN"
     case .bond: "bond"
     case .bridge: "bridge"
-    case .ethernet, .unmanaged: nil
+    case .ethernet, .named, .wired, .unmanaged: nil
     }
   }
 }

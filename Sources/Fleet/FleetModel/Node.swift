@@ -78,7 +78,7 @@ public struct Node: Sendable {
   /// Whether a host without NixOS gets its links' configuration: systemd-networkd's files.
   @Indirect public var hasNetworkFiles = Sourced(false, .standard("node.networkd"))
   /// What the profile says of the firewall.
-  @Indirect public var firewall: Sourced<Bool>?
+  @Indirect public var firewall: Sourced<FirewallMode>?
   /// What it is known by and boots where it boots from the network.
   @Indirect public var netboot = Netboot()
   /// Its BMC; `nil` where the profile gives no address of one.
@@ -117,7 +117,8 @@ public struct Node: Sendable {
 
   /// Whether only those whom `from` names reach the services' ports.
   public var hasFirewall: Sourced<Bool> {
-    firewall ?? Sourced(target.isNixOS, .standard(target.isNixOS ? "nixos.firewall" : "node.firewall"))
+    firewall?.map { $0 == .enabled }
+      ?? Sourced(target.isNixOS, .standard(target.isNixOS ? "nixos.firewall" : "node.firewall"))
   }
 
   /// `FLEET/NODE`.
@@ -270,6 +271,10 @@ public struct Link: Sendable {
   public enum Kind: Sendable {
     /// A card, matched by its address.
     case ethernet(Sourced<MACAddress>)
+    /// A card, matched by the name that the system gives it.
+    case named(Sourced<String>)
+    /// All wired cards, each of which asks the network for its address.
+    case wired
     /// Several cards as one; the mode is systemd.netdev(5)'s.
     case bond(members: [Sourced<MACAddress>], mode: Sourced<String>)
     /// A tagged network on another link.
@@ -296,7 +301,7 @@ public struct Link: Sendable {
     switch kind {
     case .vlan(_, let parent): [parent.value]
     case .bridge(let members): members.map(\.value)
-    case .ethernet, .bond, .unmanaged: []
+    case .ethernet, .named, .wired, .bond, .unmanaged: []
     }
   }
 

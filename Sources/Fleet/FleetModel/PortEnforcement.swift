@@ -4,6 +4,8 @@ public enum PortEnforcement: Sendable {
   case loopback
   /// The node's firewall filters the port.
   case firewall
+  /// The node's own NixOS modules decide who reaches the port.
+  case modules
   /// Nothing that imagegen generates restricts the port.
   case unenforced
 }
@@ -12,6 +14,7 @@ extension Node {
   /// Returns what restricts a port of one of the node's services. Both `check` and the report rely on this.
   public func enforcement(of port: Port) -> PortEnforcement {
     if port.isLoopback, port.socket != nil || port.hasListenReference { return .loopback }
+    if firewall?.value == .modules { return .modules }
     let writesFirewallRules = outputs.contains(target.isNixOS ? .nixos : .files)
     return hasFirewall.value && writesFirewallRules ? .firewall : .unenforced
   }

@@ -246,8 +246,11 @@ public enum FleetRules {
     example: "addresses: {lan: slaac}  # in 192.168.100.0/24", instead: "addresses: {lan: dhcp}")
   public static let unmatchedLink = Rule(
     "FL064", "unmatched-link",
-    finds: "A link without a MAC address on a host that gets systemd-networkd files.",
-    why: "networkd finds an interface by its MAC address, so this one would stay down.",
+    finds: "A link whose card systemd-networkd or the boot image cannot identify.",
+    why: """
+      The link would stay down. networkd finds a card by its `mac` or its `interface`, and the boot image only by its \
+      `mac`. A bridge needs the `mac` of a member, because it takes that address.
+      """,
     example: "networkd: true\naddresses: {lan: 192.168.100.11}",
     instead: "networkd: true\nmac: \"52:54:00:00:01:01\"\naddresses: {lan: 192.168.100.11}")
 

@@ -8,6 +8,7 @@ enum LinkCheck {
     let links = Dictionary(node.links.map { ($0.name.value, $0) }, uniquingKeysWith: { first, _ in first })
     var vlans: [String: Sourced<Int>] = [:]
     report.merge(address(of: node))
+    report.merge(NamedInterfaceCheck(node: node).report)
     for link in node.links {
       report.merge(size(of: link, node))
       report.merge(members(of: link, links, node))
@@ -16,9 +17,9 @@ enum LinkCheck {
           Diagnostic(
             FleetRules.unmatchedLink, "\(link.name.value) has no MAC address, so its interface is unknown",
             at: link.name.span, related: label("networkd is set here", node.hasNetworkFiles.span),
-            help: "add its `mac`", node: node.name.value.description))
+            help: "add its `mac`, or its name as in `interface: enp1s0`", node: node.name.value.description))
       }
-      if case .ethernet = link.kind {} else { report.merge(name(of: link, node)) }
+      if link.virtualKind != nil { report.merge(name(of: link, node)) }
       guard case .vlan(let id, let carrier) = link.kind else { continue }
       let key = "\(carrier.value) \(id.value)"
       if let first = vlans[key] {

@@ -53,6 +53,8 @@ package struct Obstacle: Error {
       add("it would have no address", node.name.span, "add `addresses`, with `dhcp` if a server gives one")
     } else if node.links.allSatisfy({ if case .unmanaged = $0.kind { true } else { false } }) {
       add("it would not know its network card", node.name.span, "add `mac`, with the card's address")
+    } else if let name = node.links.lazy.compactMap(\.interfaceName).first {
+      add("its installer knows a card only by its address", name.span, "write `mac` in place of `interface`")
     }
     for mount in plan.mounts {
       if mount.mountPoint == "/etc" {

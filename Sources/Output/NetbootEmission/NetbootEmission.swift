@@ -22,7 +22,7 @@ public enum NetbootEmission {
       report.add(
         Diagnostic(
           NetbootRules.noAddress, "\(node.name.value) has no network interface to boot from",
-          at: node.name.span, help: "add a `mac` to the node, or remove netboot from its outputs"))
+          at: node.name.span, help: "add a `mac` to the node, or set `outputs-: [netboot]`"))
     }
     guard let commandLine = checked.value, !report.hasErrors else { return Checked(nil, report) }
     let words = commandLine.words + (node.hasBootImage ? [noServer] : [])

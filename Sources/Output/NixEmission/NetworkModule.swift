@@ -22,6 +22,10 @@ struct NetworkModule {
     var network = NixSet()
     network.add("netdevs", set: links.netdevs)
     network.add("networks", set: links.networks)
+    if let link = node.links.first, case .wired = link.kind {
+      // A card without a cable must not hold up the boot.
+      network.add("wait-online", "anyInterface", flag: true, link.name.origin)
+    }
     var module = NixSet()
     module.add("networking", set: networking(&report))
     module.add("imagegen", "closedPorts", set: closedPorts, startsGroup: true)
@@ -45,9 +49,11 @@ struct NetworkModule {
     set.add("hostId", node.hostID)
     set.add("useNetworkd", to: .boolean(true), .standard("nixos.networkd"))
     set.add("useDHCP", strongDefault: .boolean(false), .standard("nixos.networkd"))
-    set.add("nftables", "enable", flag: true, .standard("nixos.firewall"))
-    set.add("nftables", "tables", "imagegen-unmanaged", set: firewall.unmanagedAddressTable)
-    set.add("firewall", set: firewall.options(&report), startsGroup: true)
+    if node.firewall?.value != .modules {
+      set.add("nftables", "enable", flag: true, .standard("nixos.firewall"))
+      set.add("nftables", "tables", "imagegen-unmanaged", set: firewall.unmanagedAddressTable)
+      set.add("firewall", set: firewall.options(&report), startsGroup: true)
+    }
     set.add("hosts", set: hosts, startsGroup: true)
     return set
   }
@@ -76,13 +82,13 @@ struct NetworkModule {
   private func checkLinks(_ report: inout Report) {
     for link in node.links {
       switch link.kind {
-      case .ethernet: break
+      case .ethernet, .named, .wired: break
       case .unmanaged:
         report.add(
           Diagnostic(
-            .linkWithoutCard, "\(link.name.value) has no MAC address, so its interface is unknown",
+            .linkWithoutCard, "\(link.name.value) has a fixed address, and its interface is unknown",
             at: link.name.span,
-            help: "add its `mac`", node: node.name.value.description))
+            help: "add its `mac`, or its name as in `interface: enp1s0`", node: node.name.value.description))
       case .bond, .vlan, .bridge:
         guard link.name.value.description.utf8.count > 15 else { break }
         report.add(

@@ -114,7 +114,7 @@ extension Rule {
 
   static let linkWithoutCard = Rule(
     "NX014", "link-without-card",
-    finds: "A network link of a NixOS node without a MAC address.",
+    finds: "A fixed address of a NixOS node that has neither `mac` nor `interface`.",
     why:
       "Only the generated configuration brings up interfaces on that node, so it would be unreachable.",
     example: "addresses: {lan: 192.168.100.11}",

@@ -108,7 +108,10 @@ enum OwnModuleCheck {
   /// Lines of a usual configuration.nix that NixOS refuses beside a generated option.
   private static let incompatible: [String: (option: NixOutline.Path, help: String)] = {
     let gateway = (["networking", "useNetworkd"], "set `gateway` in the network instead")
-    let rules = (["networking", "nftables", "enable"], "use networking.firewall.extraInputRules instead")
+    let rules = (
+      ["networking", "nftables", "enable"],
+      "set `firewall: modules` to keep your own rules, or use networking.firewall.extraInputRules"
+    )
     let loader = "choose the boot loader with `firmware` in the disk layout"
     return [
       "boot.loader.grub.enable": (["boot", "loader", "systemd-boot", "enable"], loader),

@@ -103,7 +103,9 @@ public enum FleetPage {
       let name = entry.name.value.description
       for service in entry.services {
         nodes[service, default: []].append(name)
-        if !entry.hasFirewall { nodesWithoutFirewall[service, default: []].append(name) }
+        guard !entry.hasFirewall else { continue }
+        let remark = entry.firewall == .modules ? " (its modules decide)" : ""
+        nodesWithoutFirewall[service, default: []].append(name + remark)
       }
     }
     return facts.services.flatMap { service, _ in

@@ -244,6 +244,8 @@ struct NodePageRows {
   private func hardware(_ kind: Link.Kind) -> String {
     switch kind {
     case .ethernet(let address): "\(address.value)"
+    case .named(let name): "interface \(name.value)"
+    case .wired: "all wired cards"
     case .bond(let members, let mode):
       "bond \(mode.value) of \(members.map(\.value.description).joined(separator: ", "))"
     case .vlan(let id, let parent): "VLAN \(id.value) on \(parent.value)"

@@ -16,10 +16,11 @@ struct PortReach {
     openings = enforcement == .firewall ? PortAccess.openings(for: port, on: node) : []
   }
 
-  var includesOtherMachines: Bool { enforcement == .unenforced || !openings.isEmpty }
+  var includesOtherMachines: Bool { [.unenforced, .modules].contains(enforcement) || !openings.isEmpty }
 
   /// The text of the column "Open to".
   var callers: String {
+    guard enforcement != .modules else { return "whom the node's modules admit" }
     guard includesOtherMachines else { return "this node" }
     guard !includesEveryone else { return "everyone" }
     let descriptions = openings.map { opening in
@@ -34,6 +35,7 @@ struct PortReach {
     switch enforcement {
     case .loopback: "loopback address"
     case .firewall: "firewall"
+    case .modules: "the node's modules decide"
     case .unenforced: "nothing: no firewall"
     }
   }

@@ -20,6 +20,9 @@ private struct NetworkFiles {
   var all: [NetworkFile] {
     switch link.kind {
     case .ethernet(let mac): [network("10-", match: Self.match(mac))]
+    case .named(let name): [network("10-", match: Self.match(name: name))]
+    // networkd takes the first file that matches, so the user's own files for single cards come before this one.
+    case .wired: [network("90-", match: wiredCards)]
     case .bond(let members, let mode):
       [device("10-", kind: "bond", bond(mode)), network("10-", match: match)]
         + members.enumerated().map { member($1, at: $0) }
@@ -52,7 +55,7 @@ private struct NetworkFiles {
     case .bond(let members, _): return members.first
     case .vlan(_, let parent): below = [parent.value]
     case .bridge(let members): below = members.map(\.value)
-    case .unmanaged: return nil
+    case .named, .wired, .unmanaged: return nil
     }
     // A link that is below itself has been reported.
     guard depth < links.count else { return nil }
@@ -217,9 +220,18 @@ private struct NetworkFiles {
     return section
   }
 
-  private var match: NetworkFile.Section {
+  private var match: NetworkFile.Section { Self.match(name: name) }
+
+  private static func match(name: Sourced<String>) -> NetworkFile.Section {
     var section = NetworkFile.Section("Match")
     section.add("Name", name)
+    return section
+  }
+
+  /// Matches the kernel's and udev's names of Ethernet cards. A VLAN such as `eth0.20` is none of them.
+  private var wiredCards: NetworkFile.Section {
+    var section = Self.match(name: name.map { _ in "en* eth*" })
+    section.add("Kind", .text("!bond bridge macvlan tun vlan"), name.origin)
     return section
   }
 }

@@ -152,6 +152,6 @@ import Testing
       networks: Self.networks, ports: Self.ports, text: "{}",
       nodes: ["node01": "addresses: {lan: 10.0.0.1}\nfirewall: \(word)\nfirst-boot: {enable: \(word)}"])
     let node = try fleet.node("node01")
-    #expect(node.firewall?.value == value && node.firstBoot.isEnabled.value == value)
+    #expect(node.firewall?.value == (value ? .enabled : .disabled) && node.firstBoot.isEnabled.value == value)
   }
 }

@@ -145,7 +145,7 @@ struct Fixture {
     worker.state = [StateDirectory(name: try name("data"), path: sourced("worker"), size: nil)]
     services.append(worker)
     var node = try node(services)
-    node.firewall = sourced(true)
+    node.firewall = sourced(.enabled)
     return node
   }
 

@@ -25,7 +25,7 @@ import Testing
     lan.block = fixture.sourced(try #require(AddressBlock("10.9.0.0/24")))
     let address = LinkAddress(network: lan, address: fixture.sourced(try #require(IPAddress("10.9.0.1"))))
     node.links = [Link(name: try fixture.name("lan"), kind: .unmanaged, addresses: [address], mtu: nil)]
-    node.firewall = fixture.sourced(true)
+    node.firewall = fixture.sourced(.enabled)
     return node
   }
 
@@ -58,7 +58,7 @@ import Testing
   @Test func `only a host without NixOS that asks for it has one`() throws {
     var node = try node()
     #expect(NodeUnits.units(for: node).value?.contains { $0.name == "imagegen-firewall.service" } == true)
-    node.firewall = Sourced(false, .standard("test"))
+    node.firewall = Sourced(.disabled, .standard("test"))
     #expect(NodeFirewall(node) == nil)
     #expect(NodeUnits.units(for: node).value?.contains { $0.name == "imagegen-firewall.service" } == false)
   }

@@ -45,7 +45,7 @@ struct SchemaPlace {
   var choices: [String] {
     switch type {
     case .scalar(let scalar), .value(let scalar), .additive(let scalar):
-      scalar.jsonType == .boolean ? ["true", "false"] : scalar.choices
+      scalar.jsonType == .boolean ? ["true", "false"] + scalar.alternativeWords : scalar.choices
     case .either(let short, _): SchemaPlace(short, place, path).choices
     case .content, .list, .map, .object, .variants: []
     }

@@ -199,7 +199,10 @@ private struct SchemaDefinitions {
     // A pattern keeps editors from offering every spelling. They read `true` and `false` as booleans.
     let pattern = "^(\(words.joined(separator: "|")))$"
     let strings = JSONValue.object(["type": .string("string"), "pattern": .string(pattern)])
-    guard scalar.jsonType != .boolean else { return anyOf([canonical, strings]) }
+    guard scalar.jsonType != .boolean else {
+      let further = JSONValue.object(["enum": .strings(scalar.alternativeWords)])
+      return anyOf([canonical, strings] + (scalar.alternativeWords.isEmpty ? [] : [further]))
+    }
     let booleans = words.compactMap { Bool($0) }.map(JSONValue.bool)
     return anyOf([canonical, strings, .object(["enum": .array(booleans)])])
   }

@@ -117,7 +117,8 @@ extension NixOSDifference {
         "the unit gets no drop-in, so its module decides whether it waits for the network"),
     NixOSDifference(
       key: "firewall",
-      reason: "it is on by default, and also closes the ports that no service names"),
+      reason:
+        "it is on by default, and also closes the ports that no service names; `modules` works only there"),
     NixOSDifference(
       key: "packages",
       reason: "they are attributes of nixpkgs, and roll back with the system"),

@@ -32,6 +32,8 @@ struct ScalarType: Sendable {
   let pattern: String?
   /// A pattern for the texts that are accepted besides the type's integers or `choices`.
   private(set) var alternativePattern: String?
+  /// The words that are accepted besides `true` and `false`.
+  private(set) var alternativeWords: [String] = []
   /// The words there are, where they are few.
   let choices: [String]
   /// Bounds of integers.
@@ -100,6 +102,13 @@ struct ScalarType: Sendable {
   func withAlternative(pattern: String) -> ScalarType {
     var type = self
     type.alternativePattern = pattern
+    return type
+  }
+
+  /// Returns the same grammar of booleans, and tells editors of its further words.
+  func withAlternative(words: [String]) -> ScalarType {
+    var type = self
+    type.alternativeWords = words
     return type
   }
 

@@ -89,7 +89,8 @@ struct SchemaValidation {
       let text = scalar.canonicalForm(of: line, isPlain: isPlain)
       if text != written { canonicalForms.spellings[node.span] = text }
       let isAcceptedText = {
-        scalar.alternativePattern != nil && Grammar.decimal(text) == nil && scalar.accepts(text)
+        scalar.alternativeWords.contains(text)
+          || scalar.alternativePattern != nil && Grammar.decimal(text) == nil && scalar.accepts(text)
       }
       if scalar.jsonType != .string, !isPlain, !isAcceptedText() {
         report.add(

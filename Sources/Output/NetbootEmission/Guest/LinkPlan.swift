@@ -39,7 +39,7 @@ struct LinkPlan {
       let ports: [String] = members.compactMap { interface($0.value) }
       guard !ports.isEmpty else { return nil }
       lines.append("bridge \(own) \(ports.joined(separator: " "))")
-    case .unmanaged: return nil
+    case .named, .wired, .unmanaged: return nil
     }
     if let mtu = link.mtu?.value ?? link.networks.compactMap(\.mtu?.value).min() {
       lines.append("mtu \(own) \(mtu)")

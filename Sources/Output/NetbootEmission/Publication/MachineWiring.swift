@@ -87,7 +87,7 @@ extension Link {
     switch kind {
     case .ethernet(let mac): [mac.value]
     case .bond(let members, _): members.map(\.value)
-    case .vlan, .bridge, .unmanaged: []
+    case .named, .wired, .vlan, .bridge, .unmanaged: []
     }
   }
 }

@@ -96,6 +96,9 @@ struct TestFacts {
     if let link = node.links.first(where: { $0.addresses.isEmpty && !$0.automatic.isEmpty }) {
       return "\(link.name.value) gets its address from the network"
     }
+    if let name = node.links.lazy.compactMap(\.interfaceName).first {
+      return "the test's machine has no card named \(name.value)"
+    }
     return node.links.first { $0.lowerLinks.count > 1 }.map {
       "the bridge \($0.name.value) would make a loop on the test's switch"
     }

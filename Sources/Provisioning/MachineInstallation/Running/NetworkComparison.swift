@@ -59,7 +59,7 @@ struct NetworkComparison {
     case .ethernet(let card): .init(cards: [card.value], vlan: 0)
     case .bond(let members, _): .init(cards: Set(members.map(\.value)), vlan: 0)
     case .vlan(let id, _): .init(cards: below, vlan: id.value)
-    case .bridge, .unmanaged: .init(cards: below, vlan: lower.first?.vlan ?? 0)
+    case .named, .wired, .bridge, .unmanaged: .init(cards: below, vlan: lower.first?.vlan ?? 0)
     }
   }
 

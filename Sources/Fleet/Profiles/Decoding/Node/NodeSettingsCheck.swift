@@ -24,6 +24,10 @@ struct NodeSettingsCheck {
       help: "in the node, choose NixOS with \(Self.nixosTarget), or the other with `target: {nixos: null}`")
     if let disk = tree[NodeKeys.disk] { checkDisk(disk) }
     if let links = tree[NodeKeys.links] { checkSingleInterfaceKeys(beside: links, networks: networks) }
+    reportConflict(
+      of: tree[written: NodeKeys.interface], with: tree[written: NodeKeys.mac],
+      message: "a card has either `mac` or `interface`, not both",
+      help: "remove one of them; `interface: null` removes an inherited name")
     if let target { checkDistribution(in: target) }
     if distribution != nil { checkNixOSOnlyKeys() }
     reportConflict(
@@ -47,13 +51,14 @@ struct NodeSettingsCheck {
       help: "use a `layout`, or choose NixOS with \(Self.nixosTarget)")
   }
 
-  /// Reports `mac` and `addresses` on a node that has `links`.
+  /// Reports `mac`, `interface` and `addresses` on a node that has `links`.
   private mutating func checkSingleInterfaceKeys(beside links: YAMLNode, networks: [Name: Network]) {
     // The addresses of an unmanaged network belong to no link.
     let addresses = tree.namedEntries(in: NodeKeys.addresses)
     let areAllUnmanaged =
       !addresses.isEmpty && addresses.allSatisfy { networks[$0.name.value]?.isManaged == false }
-    for key in areAllUnmanaged ? [NodeKeys.mac.field] : [NodeKeys.mac.field, NodeKeys.addresses] {
+    for key in [NodeKeys.mac.field, NodeKeys.interface.field] + (areAllUnmanaged ? [] : [NodeKeys.addresses])
+    {
       reportConflict(
         of: tree[key], with: links, message: "\(key.name) only works on a node without links",
         help: "set it on the link that it belongs to")
@@ -73,8 +78,14 @@ struct NodeSettingsCheck {
     report.merge(Distribution.report(on: target))
   }
 
-  /// Reports `nix` and `facter` on a node without NixOS.
+  /// Reports `nix`, `facter` and `firewall: modules` on a node without NixOS.
   private mutating func checkNixOSOnlyKeys() {
+    if tree[NodeKeys.firewall]?.value == .modules {
+      reportConflict(
+        of: tree[written: NodeKeys.firewall], with: distribution,
+        message: "`firewall: modules` only works on nodes that run NixOS",
+        help: "write `firewall: false`, which leaves this system's own rules as they are")
+    }
     for key in [NodeKeys.nix, NodeKeys.facter.field] {
       reportConflict(
         of: tree[key], with: distribution, message: "\(key.name) only works on nodes that run NixOS",

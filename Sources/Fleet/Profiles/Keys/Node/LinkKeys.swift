@@ -5,6 +5,7 @@ internal import FleetModel
 enum LinkKeys {
   static let variants: [ObjectSchema] = [
     ObjectSchema("a network interface", keys: [mac, addresses, mtu]),
+    ObjectSchema("a named interface", keys: [interface, addresses, mtu]),
     ObjectSchema("a bond", keys: [bond, mode, addresses, mtu]),
     ObjectSchema("a VLAN", keys: [vlan, on, addresses, mtu]),
     ObjectSchema("a bridge", keys: [bridge, addresses, mtu]),
@@ -13,6 +14,11 @@ enum LinkKeys {
   static let mac: Key<MACAddress> = .init(
     "mac", type: Grammar.mac, isRequired: true, summary: "MAC address.", effect: .interfaces(isFact: true),
     example: "\"52:54:00:00:01:01\"")
+
+  static let interface: Key<String> = .init(
+    "interface", type: interfaceName, isRequired: true,
+    summary: "Name that the system gives the card, in place of `mac`. Not with the output `netboot`.",
+    effect: .interfaces(isFact: false), example: "enp1s0")
 
   static let bond: ListKey<MACAddress> = .init(
     "bond", of: Grammar.mac, minimum: 1, isRequired: true, summary: "MAC addresses of the bonded interfaces.",
@@ -57,4 +63,12 @@ enum LinkKeys {
 
   /// The default of `mode`.
   static let defaultMode: Sourced<String> = .init("active-backup", .standard("bond.mode"))
+
+  /// The kernel allows 15 bytes. networkd would read other characters as a pattern for several cards.
+  static let interfaceName: ScalarType = .init(
+    "an interface name such as enp1s0", pattern: "^[A-Za-z][A-Za-z0-9_.-]{0,14}$"
+  ) { text in
+    text.utf8.count <= 15 && text != "lo" && text.first?.isLetter == true
+      && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "_.-".contains($0)) }
+  }
 }

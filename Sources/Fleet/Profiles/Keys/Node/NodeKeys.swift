@@ -10,7 +10,8 @@ enum NodeKeys {
 
   /// The keys that the fleet's `defaults`, roles and nodes have in common.
   static let settings: [any KeyDeclaration] = [
-    services, mode, hostname, configuration, mac, addresses, links, networkd, firewall, hostID, clusterRole,
+    services, mode, hostname, configuration, mac, interface, addresses, links, networkd, firewall, hostID,
+    clusterRole,
     target, outputs, access, disk, machine, netboot, power, sysctl, kernel, packages, replacesPackages,
     mirrors, secretsDirectory, firstBoot, initialPeers, parameters, override, nix, facter,
   ]
@@ -45,6 +46,14 @@ enum NodeKeys {
     "mac", type: Grammar.mac, summary: "MAC address, for a node with one network interface.",
     effect: .interfaces(isFact: true), example: "\"52:54:00:00:01:01\"")
 
+  static let interface: Key<String> = .init(
+    "interface", type: LinkKeys.interfaceName,
+    summary: """
+      Name of the node's one network interface, in place of `mac`. Not with the output `netboot`. Without either, \
+      a NixOS node can take `dhcp` or `slaac` on all wired cards.
+      """,
+    effect: .interfaces(isFact: false), example: "enp1s0")
+
   static let addresses: Field = .init(
     "addresses", type: LinkKeys.addresses.type,
     summary: """
@@ -66,12 +75,12 @@ enum NodeKeys {
       """,
     default: "false", origin: "node.networkd", effect: .networkd, example: "true")
 
-  static let firewall: Key<Bool> = .init(
-    "firewall", type: Grammar.boolean,
+  static let firewall: Key<FirewallMode> = .init(
+    "firewall", type: firewallMode,
     summary: """
       Whether a firewall closes the services' ports to everyone but those in `from`. On a host without \
       NixOS it is an nftables table of its own, and other ports stay as they are. With `false`, you accept \
-      that nothing enforces `from`.
+      that nothing enforces `from`. On NixOS, `modules` leaves the firewall to your own modules.
       """,
     defaultDescription: "`true` on NixOS, else `false`", effect: .outputs([.files, .nixos]), example: "true")
 
@@ -202,6 +211,11 @@ enum NodeKeys {
 
   /// The default of `secrets-directory` on other systems.
   static let otherSecretsDirectory: String = "/etc/imagegen/secrets"
+
+  private static let firewallMode: ParsedGrammar<FirewallMode> = ScalarType(
+    "true, false or modules", .boolean, aliases: Grammar.booleanSpellings
+  ) { FirewallMode(rawValue: $0) != nil }
+  .withAlternative(words: [FirewallMode.modules.rawValue]).parsed(by: FirewallMode.init(rawValue:))
 
   /// Nix has no way to write a quotation mark in the attribute path of a flake.
   private static let attributeName: ScalarType = .init("an attribute name without quotation marks") {

@@ -12,6 +12,9 @@ struct LinkResolution {
     let isShortForm = !node.tree.contains(NodeKeys.links)
     let links = node.linkNodes.compactMap { name, tree in
       var link = resolveLink(named: name, from: tree)
+      if case .unmanaged = link.kind, node.isNixOS, link.addresses.isEmpty, !link.automatic.isEmpty {
+        link.kind = .wired
+      }
       guard isShortForm, networks[name.value]?.isManaged == false else { return link }
       // The one link of a node without `links` is named after its first managed network.
       if link.networks.isEmpty, case .unmanaged = link.kind { return nil }
@@ -57,6 +60,8 @@ struct LinkResolution {
   private func decodeKind(ofLink tree: YAMLNode) -> Link.Kind {
     if let mac = tree[LinkKeys.mac] {
       .ethernet(mac)
+    } else if let name = tree[LinkKeys.interface] {
+      .named(name)
     } else if tree.contains(LinkKeys.bond) {
       .bond(members: tree[LinkKeys.bond], mode: tree[LinkKeys.mode] ?? LinkKeys.defaultMode)
     } else if let id = tree[LinkKeys.vlan], let parent = tree[LinkKeys.on] {
