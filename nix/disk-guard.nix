@@ -9,15 +9,25 @@
 }:
 let
   said = config.imagegen.disks;
-  known = config.disko.devices.disk or { };
+  # The guard calls each disk by its name in the profile.
+  renamed =
+    disks:
+    builtins.listToAttrs (
+      lib.mapAttrsToList (name: value: {
+        name = config.imagegen.diskNames.${name} or name;
+        inherit value;
+      }) disks
+    );
+  known = renamed (config.disko.devices.disk or { });
   plan = import ./disk-plan.nix config.disko.devices;
+  planned = renamed plan.disks;
   # Of a disk that the profile says nothing of, disko's own words must do: in a file of one's own, for example.
   cfg =
     lib.mapAttrs (_: disk: {
       inherit (disk) device;
       serial = null;
       bytes = 0;
-    }) plan.disks
+    }) planned
     // said;
   armed = config.imagegen.armedDevices;
   wiped = lib.mapAttrsToList (_: disk: disk.device) known;
@@ -52,6 +62,7 @@ let
         "fact"
         "fit"
         "forget"
+        "id"
         "mark"
         "names"
         "sectors"
@@ -63,12 +74,12 @@ let
     name: disk:
     let
       shown = lib.escapeShellArg "disk ${called name} (${disk.device})";
-      least = toString (plan.disks.${name}.leastBytes or 0);
+      least = toString (planned.${name}.leastBytes or 0);
     in
     ''
       name=$(name_of ${lib.escapeShellArg disk.device})
       if ! grep -q -x -F -e ${lib.escapeShellArg "${called name} "}"$name "${lib.escapeShellArg disk.device} "$IMAGEGEN_RUN/matched"; then
-        refuse ${shown} "is not the disk with the profile's serial number"
+        refuse ${shown} "is not the disk with the profile's serial number$(stable_path ${lib.escapeShellArg (called name)})"
       elif [ "$(blockdev --getsize64 "$devices/$name")" -lt ${least} ]; then
         refuse ${shown} "is smaller than the ${least} bytes that its partitions need"
       fi
@@ -145,6 +156,11 @@ let
       printf 'fleet %s\nnode %s\n%s' "''${owner%/*}" "''${owner#*/}" ${lib.escapeShellArg facts} > "$IMAGEGEN_NODE"
       [ ! -e "$run/wipe" ] || cp "$run/wipe" "$work/"
       refuse() { echo "$*"; exit 1; }
+      stable_path() {
+        while read -r disk name _; do
+          [ "$disk" != "$1" ] || imagegen-id "$name" "$(serial "$name")" | sed 's|^|; change its device to /dev/disk/by-id/|'
+        done < "$IMAGEGEN_RUN/matched"
+      }
       inventory | imagegen-fit 0 || exit
       ${each check}
       ${lib.optionalString (firmware == "uefi") ''
@@ -251,7 +267,7 @@ in
   options.imagegen = {
     disks = lib.mkOption {
       default = { };
-      description = "What the disks must be before disko wipes them, by disko's names of them.";
+      description = "What the disks must be before disko wipes them, by disko's names or those in diskNames.";
       type = lib.types.attrsOf (
         lib.types.submodule {
           options = {
@@ -282,6 +298,11 @@ in
           };
         }
       );
+    };
+    diskNames = lib.mkOption {
+      type = lib.types.attrsOf lib.types.str;
+      default = { };
+      description = "The names that the profile gives to disko's disks, where they differ.";
     };
     diskPlan = lib.mkOption {
       type = lib.types.attrs;
@@ -353,7 +374,7 @@ in
       ++ lib.mapAttrsToList (name: disk: {
         assertion = !(said ? ${name}) || said.${name}.bytes >= disk.leastBytes;
         message = "the partitions of disk ${name} need ${toString disk.leastBytes} bytes, more than its `size` in the profile";
-      }) plan.disks
+      }) planned
       ++ [
         {
           assertion = armed == null || sorted armed == sorted wiped;

@@ -128,13 +128,14 @@ in
     "disko reads the key file ${file} of ${config.networking.hostName}, which the installation does not bring; name its secret in the profile's disk.key-files, or, if you supply it yourself, list it in imagegen.suppliedKeyFiles"
   ) unsupplied;
 
-  config.imagegen.installation = lib.mkIf config.disko.enableConfig {
+  config.imagegen.installation = {
     keyFiles = builtins.filter (file: isOrdinaryFile file && !isCreatedByHook file) (
       lib.unique (builtins.concatMap keyFilesOf items)
     );
     needsTerminal = lib.mkDefault (builtins.any asksForPassword items);
-    problems =
+    problems = lib.mkIf config.disko.enableConfig (
       lib.unique (builtins.concatMap lostZFSKeys items)
-      ++ builtins.concatLists (lib.mapAttrsToList lostLUKSKeys initrd.luks.devices);
+      ++ builtins.concatLists (lib.mapAttrsToList lostLUKSKeys initrd.luks.devices)
+    );
   };
 }

@@ -9,7 +9,8 @@ public enum DiskGuard {
   public static let programs: [(name: String, text: String)] = [
     ("imagegen-decide", Resource.imagegenDecide), ("imagegen-disks", Resource.imagegenDisks),
     ("imagegen-fact", Resource.imagegenFact), ("imagegen-fit", Resource.imagegenFit),
-    ("imagegen-forget", Resource.imagegenForget), ("imagegen-is", Resource.imagegenIs),
+    ("imagegen-forget", Resource.imagegenForget), ("imagegen-id", Resource.imagegenId),
+    ("imagegen-is", Resource.imagegenIs),
     ("imagegen-mark", Resource.imagegenMark), ("imagegen-names", Resource.imagegenNames),
     ("imagegen-sectors", sectorsProgram),
   ]

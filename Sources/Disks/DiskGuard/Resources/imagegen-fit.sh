@@ -93,6 +93,7 @@ while read -r disk device serial bytes; do
     fi
   fi
 done < "$run/wanted"
+stable_path() { imagegen-id "$1" "$2" | sed "s|^|; $1 is /dev/disk/by-id/|"; }
 # The kernel's names follow the order in which it finds the disks, so such a name may mean any disk of that size.
 while read -r disk name own bytes; do
   while read -r other number room; do
@@ -100,7 +101,8 @@ while read -r disk name own bytes; do
     if twin=$(grep -F " $other " "$run/plain"); then
       echo "$disk ${twin%% *}" >> "$run/twins"
     elif ! grep -q -F " $other " "$run/matched"; then
-      wrong "disk $disk may be $name or $other, which have about the same size; set its serial, or its device to a path in /dev/disk/by-path"
+      wrong "disk $disk may be $name or $other, which have about the same size; set its serial, or its device to a path in /dev/disk/by-path$(
+        stable_path "$name" "$own")$(stable_path "$other" "$number")"
       break
     fi
   done < "$run/found"

@@ -15,13 +15,7 @@ for device in "$sys"/bus/pci/devices/*; do
 done
 dmesg 2> /dev/null | sed -n 's/.*Direct firmware load for \([^ ]*\) failed.*/UNDRIVEN firmware:\1/p' | sort -u
 while read -r name serial _; do
-  id=$(cat "$sys/block/$name/wwid" "$sys/block/$name/device/wwid" 2> /dev/null | head -n 1)
-  case $name:$serial:$id in
-    nvme*:eui.* | nvme*:nvme.* | nvme*:uuid.*) echo "LINK $name:nvme-$id" ;;
-    *:naa.*) echo "LINK $name:wwn-0x${id#naa.}" ;;
-    vd*:none:*) ;;
-    vd*) echo "LINK $name:virtio-$serial" ;;
-  esac
+  IMAGEGEN_BLOCK=$sys/block imagegen-id "$name" "$serial" | sed "s/^/LINK $name:/"
   # Not by the kernel's `removable`, which a disk in a hot-swap bay may have too.
   case $(cat "$sys/block/$name/device/type" 2> /dev/null):$(readlink "$sys/block/$name") in
     SD:* | */usb[0-9]*) echo "REMOVABLE $name" ;;
