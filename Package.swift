@@ -369,8 +369,8 @@ let package = Package(
       "Provisioning/MachineInstallation",
       [
         "DebianInstallation", "Deployment", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning",
-        "Encodings", "FleetAccess", "FleetModel", "Host", "NetbootEmission", "NodeConnections", "Pipeline",
-        "PortableInstaller", "Profiles", "SecretStore",
+        "Encodings", "FleetAccess", "FleetModel", "Host", "NetbootEmission", "NixEmission", "NixOSAnywhere",
+        "NodeConnections", "Pipeline", "PortableInstaller", "Profiles", "RolloutPlanning", "SecretStore",
       ], resources: true),
 
     // Rehearsal: a fleet on this machine
@@ -433,7 +433,8 @@ let package = Package(
         "AllRules", "BootImages", "Building", "ChangeReview", "CommandLineKit", "DebianInstallation",
         "Deployment", "DiagnosticRendering", "Diagnostics", "DiskGuard", "DiskImages", "DiskRepair",
         "Encodings", "FleetAccess", "FleetModel", "FleetStatus", "Host", "Labs", "LanguageServer",
-        "NetbootEmission", "NetbootPublishing", "NixOSAnywhere", "NodeConnections", "NodeImport", "Pipeline",
+        "MachineInstallation", "NetbootEmission", "NetbootPublishing", "NixOSAnywhere", "NodeConnections",
+        "NodeImport", "Pipeline",
         "Power", "Profiles", "ProgramSources", "RackInstallation", "RemoteCommands", "SecretGeneration",
         "SecretKeeping", "SecretStore", "Starters", "UnitInspection",
       ]),

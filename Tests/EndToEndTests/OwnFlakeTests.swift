@@ -116,7 +116,7 @@ import Testing
       for words in [
         "diff a", "secrets machines", "operators list --fleet machines", "graph a", "simulate a",
         "lint --node a",
-        "bringup machines", "publish a --to root", "pin machines", "install a",
+        "bringup machines", "publish a --to root", "pin machines",
         "deploy machines --secrets-only", "secrets adopt machines",
       ] {
         let said = try shell("imagegen " + words, in: place)

@@ -12,7 +12,7 @@ public struct OwnDisks: Sendable {
     }
   }
 
-  /// The file, by its path in the fleet's folder.
+  /// The file, by its path in the fleet's folder. In a fleet with `flake`, this is the flake's directory.
   public var file: Sourced<String>
   /// Its text; `nil` where it could not be read.
   public var text: [UInt8]?

@@ -1,9 +1,9 @@
-internal import NixOSAnywhere
 public import Artifacts
 public import Diagnostics
 internal import DiskPlanning
-public import FleetModel
 internal import Encodings
+public import FleetModel
+internal import NixOSAnywhere
 
 extension NixEmission {
   /// `install.json`, relative to the node's folder; no file for a node without NixOS or without a disk layout.
@@ -33,19 +33,13 @@ extension NixEmission {
 
 /// How nixos-anywhere is called for a node, and what must hold before it is.
 private struct InstallPlan {
-  /// nixos-anywhere waits without end for ssh, for kexec and for the reboot: whoever runs it stops it
-  /// after so many seconds.
-  private static let timeLimits: [(phase: String, seconds: Int)] = [
-    ("kexec", 900), ("disko", 900), ("install", 3600), ("reboot", 900),
-  ]
-
   let node: Node
   private let plan: DiskPlan?
 
   init(node: Node) { (self.node, plan) = (node, node.disk.flatMap { DiskPlanner.plan($0).value }) }
 
   func json(for command: NixOSAnywhereCommand) -> JSONValue {
-    let phases = Self.timeLimits.map(\.phase)
+    let phases = NixOSAnywhereCommand.timeLimits.map(\.phase)
     return .object([
       "version": .integer(1),
       "node": .string(node.name.value.description),
@@ -53,7 +47,8 @@ private struct InstallPlan {
       "prepare": .strings(["imagegen", "build", "\(node.fleet)/\(node.name.value)", "--extra-files"]),
       "argv": .strings(command.arguments(fleetDirectory: node.fleet.description, phases: phases)),
       "phases": .strings(phases),
-      "timeLimits": .object(Self.timeLimits.map { JSONValue.Member($0.phase, .integer($0.seconds)) }),
+      "timeLimits": .object(
+        NixOSAnywhereCommand.timeLimits.map { JSONValue.Member($0.phase, .integer($0.seconds)) }),
       "disk": plan?.disks.first.map(identity) ?? node.ownDisks?.disks.first.map(identity),
       "storage": plan.map(storage) ?? node.ownDisks.map(storage),
     ])

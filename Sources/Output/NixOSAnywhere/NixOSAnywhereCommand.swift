@@ -9,6 +9,11 @@ public struct NixOSAnywhereCommand: Sendable {
   public static let warning: String =
     "erases the disks, even of a running node, and checks neither quorum nor host key"
 
+  /// The phases with their time limits. nixos-anywhere itself waits without end for ssh, for kexec and for the reboot.
+  public static let timeLimits: [(phase: String, seconds: Int)] = [
+    ("kexec", 900), ("disko", 900), ("install", 3600), ("reboot", 900),
+  ]
+
   public let nodeName: Name
   /// Whether the installed node waits for `deploy --restore` or `deploy --start-empty`.
   public let leavesHold: Bool
@@ -30,10 +35,21 @@ public struct NixOSAnywhereCommand: Sendable {
     diskKeys =
       node.ownDisks?.keyFiles.map { ($0.path.value.description, $0.key.secret.value) }
       ?? node.diskSecrets.map { (DiskPlan.passphrasePath(of: $0.secret.value), $0.secret.value) }
+    sshArguments = Self.sshArguments(for: node)
+  }
+
+  /// Returns the arguments that say how ssh reaches a node's machine.
+  public static func sshArguments(for node: Node) -> [String] {
     var arguments: [String] = []
     if let port = node.access.port { arguments += ["--ssh-port", "\(port.value)"] }
     if let jump = node.access.jump { arguments += ["--ssh-option", "ProxyJump=\(jump.value)"] }
-    sshArguments = arguments + ["--target-host", "root@" + node.installationHost]
+    return arguments + ["--target-host", "root@" + node.installationHost]
+  }
+
+  /// Returns a line for a shell that installs a node from the user's own flake, given as `FLAKE#CONFIGURATION`.
+  public static func shellLine(installing node: Node, from reference: String) -> String {
+    let words = ["nixos-anywhere", "--flake", reference, "--build-on", "local"] + sshArguments(for: node)
+    return words.map(shellWord).joined(separator: " ")
   }
 
   /// Returns a line for a shell, with the paths below this output directory.

@@ -7,9 +7,13 @@ extension FleetSelection {
   public enum Generated: String, Sendable {
     case files, units, secrets
     case inputs = "flake inputs"
-    case installation = "installer"
     case bootFiles = "boot files"
     case startOrder = "first-boot steps"
+
+    /// Returns whether a fleet lacks it. With its own flake, a fleet has boot files only if a node has a `mac`.
+    fileprivate func isMissing(in fleet: Fleet) -> Bool {
+      fleet.hasOwnFlake && (self != .bootFiles || fleet.roster.allSatisfy(\.macs.isEmpty))
+    }
 
     fileprivate func help(_ fleet: Name) -> String {
       switch self {
@@ -19,8 +23,7 @@ extension FleetSelection {
       case .secrets:
         "keep them in your flake, for example with sops-nix or agenix; `\(imagegen: .deploy, fleet)` needs none"
       case .inputs: "run `nix flake update` in your flake"
-      case .installation, .bootFiles:
-        "install the machine from your flake, for example with nixos-anywhere, then run `\(imagegen: .deploy, fleet)`"
+      case .bootFiles: "give the node its `mac`, and add your ssh key to `authorized-keys` under `access`"
       case .startOrder: "run `\(imagegen: .deploy, fleet, "--offline")` to see the order of a rollout"
       }
     }
@@ -28,14 +31,16 @@ extension FleetSelection {
 
   /// The fleets that imagegen generates. One with its own flake is refused if it was asked for, or if no other is left.
   public func having(_ subject: Generated) throws(CommandFailure) -> FleetSelection {
-    guard let own = parts.first(where: \.context.fleet.hasOwnFlake)?.context.fleet.name.value else {
+    guard let own = parts.map(\.context.fleet).first(where: subject.isMissing)?.name.value else {
       return self
     }
     var others = self
-    others.parts.removeAll(where: \.context.fleet.hasOwnFlake)
+    others.parts.removeAll { subject.isMissing(in: $0.context.fleet) }
     if isEverything, !others.parts.isEmpty { return others }
+    let object = subject == .bootFiles ? "a node without `mac`" : "it"
     throw CommandFailure(
-      status: .findings, message: "\(own) has its own `flake`, so imagegen has no \(subject.rawValue) for it",
+      status: .findings,
+      message: "\(own) has its own `flake`, so imagegen has no \(subject.rawValue) for \(object)",
       help: subject.help(own))
   }
 }

@@ -4,6 +4,7 @@ public import Diagnostics
 public import Digests
 internal import DiskPlanning
 public import FleetModel
+internal import NetbootEmission
 internal import NodeFiles
 internal import NodeUnits
 public import Profiles
@@ -39,6 +40,7 @@ public enum NodeBuilding {
     guard node.ownConfiguration == nil else {
       // The user's own flake describes this node, so there is nothing to generate.
       report.merge(SystemNames.unitNames(of: node))
+      if node.outputs.contains(.netboot) { report.merge(NetbootEmission.artifacts(for: node).report) }
       return Checked(nil, report)
     }
 

@@ -78,10 +78,10 @@ public struct FleetInstallation: Sendable {
     }
   }
 
-  /// Lets Nix evaluate the systems, before a disk is claimed.
+  /// Lets Nix evaluate the generated systems, before a disk is claimed.
   public mutating func evaluate(_ fleet: Fleet) async {
     let systems: [Name] = nixSystems
-    guard !systems.isEmpty else { return }
+    guard !systems.isEmpty, !fleet.hasOwnFlake else { return }
     let flake = GeneratedFlake(fleet, outputDirectory: request.out)
     if let warning = flake.unpinnedInputsWarning { report.add(warning) }
     report.merge(await flake.checkSystems(beforeInstalling: systems))
@@ -95,10 +95,11 @@ public struct FleetInstallation: Sendable {
   private mutating func examine(_ node: Node, _ cluster: ClusterGuard) async -> [Objection] {
     let name = node.name.value
     guard !node.machineDisks.isEmpty else {
+      let key = node.ownConfiguration == nil ? "disk" : "disk: {wipes: {main: {device: …, size: …}}}"
       return [
         Objection(
           "has no disk in its profile",
-          "add `disk`, or update the running machine with `\(imagegen: .deploy)`")
+          "add `\(key)`, or update the running machine with `\(imagegen: .deploy)`")
       ]
     }
     if let objection = cluster.objection(to: name, wasInstalled: false) { return [objection] }
@@ -165,19 +166,25 @@ public struct FleetInstallation: Sendable {
       takeovers[run.node.name.value] = takeover
     }
     guard !takeovers.isEmpty, !report.hasErrors else { return [:] }
+    try await askVotersAgain(about: takenOver)
+    return takeovers
+  }
+
+  /// Reports the nodes that their groups can no longer spare.
+  private mutating func askVotersAgain(about nodes: [Node]) async throws(CommandFailure) {
     let cluster: ClusterGuard
     do throws(HostError) {
       cluster = try await ClusterGuard(beside: part.nodes, in: part.context, request)
     } catch {
       throw .environment(error)
     }
-    for node in takenOver {
-      let wasInstalled: Bool = targets[node.name.value]?.machine.wasInstalled == true
-      if let objection = cluster.objection(to: node.name.value, wasInstalled: wasInstalled) {
+    for node in nodes {
+      let name = node.name.value
+      let wasInstalled = targets[name]?.machine.wasInstalled ?? logins[name]?.machine.wasInstalled ?? false
+      if let objection = cluster.objection(to: name, wasInstalled: wasInstalled) {
         add(NetbootRules.installRefused, objection, node)
       }
     }
-    return takeovers
   }
 
   /// Installs all nodes at the same time, so that those of a new cluster start together.
@@ -187,6 +194,11 @@ public struct FleetInstallation: Sendable {
     -> Bool
   {
     guard !report.hasErrors else { return false }
+    if let ownSystems = request.ownSystems {
+      report.merge(await ownSystems.build(tell: tell))
+      // The build may have taken an hour.
+      if !report.hasErrors { try await askVotersAgain(about: nodes) }
+    }
     let runs = nodes.compactMap { node in
       logins[node.name.value].map { login in
         NodeInstallation(

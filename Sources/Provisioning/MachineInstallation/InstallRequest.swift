@@ -15,6 +15,8 @@ public struct InstallRequest: Sendable {
   /// For machines that get their installer over ssh.
   public var root = RootOptions()
   public var jobs: Int = 1
+  /// The systems of a fleet with `flake`.
+  package var ownSystems: OwnSystems?
 
   public init(out: String, secrets: SecretStores, pins: [String: String], wiped: [String], kexec: String?) {
     (self.out, self.secrets, self.pins, self.wiped, self.kexec) = (out, secrets, pins, wiped, kexec)
@@ -33,13 +35,13 @@ public struct InstallRequest: Sendable {
     return node.machineDisks.filter { named.contains($0.name.value) }.map { "\($0.device.value)\n" }.joined()
   }
 
-  /// Pins the key that the installed system has: NixOS the store's, Debian its installer's.
-  func pin(_ node: Node, installedWith key: HostKey) throws(SecretError) {
+  /// Pins the key that the installed system has. A generated NixOS has the store's, and any other system the given one.
+  func pin(_ node: Node, installedWith key: String) throws(SecretError) {
     let (store, host) = (secrets.folder(of: node.fleet), HostKeyPins.Host(node))
     try store.locked(patience: 60) { () throws(SecretError) in
       do throws(HostError) {
-        if node.installMethod == .ownInstaller {
-          try HostKeyPins.write(key.text, of: host, in: store)
+        if node.installMethod == .ownInstaller || node.ownConfiguration != nil {
+          try HostKeyPins.write(key, of: host, in: store)
         } else if node.deliveries.contains(where: { $0.reference == .hostKey }) {
           try HostKeyPins.write(installed: host, in: store)
         }

@@ -29,13 +29,14 @@ struct InstallSecrets {
   func lent(_ command: [String], after start: [String]) throws(Objection) -> [String] {
     guard store.isSealed else { return start + command }
     let (files, results) = (try files(), "\(node.fleet)/\(node.name.value)/")
-    let directory: String
-    do throws(HostError) { directory = try Self.directory(with: files, over: out + "/" + results) } catch {
-      throw Objection(
-        "is not installed: \(error.message)", "set XDG_RUNTIME_DIR to a private, writable directory")
+    let directory = try PrivateDirectory { directory throws(HostError) in
+      for name in SecretDirectories.names {
+        try Self.copy(out + "/" + results + name, to: directory + "/" + name)
+      }
+      for (path, bytes) in files { try HostFile.write(bytes, to: directory + "/" + path, mode: 0o600) }
     }
-    return ["sh", "-c", Resource.withSecrets, directory] + start
-      + command.map { $0.hasPrefix(results) ? directory + "/" + $0.dropFirst(results.count) : $0 }
+    return directory.removingPrefix + start
+      + command.map { $0.hasPrefix(results) ? directory.path + "/" + $0.dropFirst(results.count) : $0 }
   }
 
   /// The private files, by their paths in the node's results.
@@ -55,26 +56,6 @@ struct InstallSecrets {
       throw Objection(
         "cannot get its secrets: \(error.message)", error.help ?? "run `\(imagegen: .secrets, "--check")`")
     }
-  }
-
-  private static func directory(with files: [String: [UInt8]], over results: String) throws(HostError)
-    -> String
-  {
-    var memory: String?
-    for place in [HostEnvironment.value("XDG_RUNTIME_DIR") ?? "", "/dev/shm"]
-    where memory == nil && place.hasPrefix("/") {
-      memory = try? HostFile.makeTemporaryDirectory(prefix: "imagegen-secrets", in: place)
-    }
-    let directory =
-      if let memory { memory } else { try HostFile.makeTemporaryDirectory(prefix: "imagegen-secrets") }
-    do throws(HostError) {
-      for name in ["extra-files", "disk-keys"] { try copy(results + name, to: directory + "/" + name) }
-      for (path, bytes) in files { try HostFile.write(bytes, to: directory + "/" + path, mode: 0o600) }
-    } catch {
-      try? HostFile.removeTree(directory)
-      throw error
-    }
-    return WorkingFolder().absolute(directory)
   }
 
   /// With all modes, whatever the umask: nixos-anywhere gives them to the node's directories.

@@ -85,7 +85,7 @@ package struct MachineShell: Sendable {
         guard shown.fingerprint == key else {
           return "shows the host key \(shown.fingerprint), and its installer has reported \(key ?? "none")"
         }
-        do throws(SecretError) { try request.pin(node, installedWith: shown) } catch {
+        do throws(SecretError) { try request.pin(node, installedWith: shown.text) } catch {
           return "cannot be pinned: \(error.message)"
         }
       }

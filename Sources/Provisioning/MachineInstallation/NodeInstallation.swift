@@ -3,6 +3,7 @@ internal import DiskPlanning
 internal import Encodings
 internal import FleetModel
 internal import Host
+internal import NixOSAnywhere
 internal import NodeConnections
 internal import SecretStore
 
@@ -19,7 +20,6 @@ struct NodeInstallation: Sendable {
   let tell: @Sendable (String) -> Void
 
   private var system: WaitingMachine.System { machine.system }
-  private var results: String { "\(request.out)/\(node.fleet)/\(node.name.value)" }
   private static let retry = "correct that, then run the same command again before the machine restarts"
 
   func carryOut() async throws(Objection) {
@@ -43,9 +43,10 @@ struct NodeInstallation: Sendable {
     }
   }
 
-  func pin() {
+  /// Pins the installed system's host key, which is the installer's unless another is given.
+  func pin(_ key: String? = nil) {
     do throws(SecretError) {
-      try request.pin(node, installedWith: hostKey)
+      try request.pin(node, installedWith: key ?? hostKey.text)
     } catch {
       tell(
         "its host key is not pinned: \(error.message); `\(imagegen: .deploy, node.fleet)` shows how to pin it"
@@ -73,7 +74,7 @@ struct NodeInstallation: Sendable {
       try await run("cd /run/imagegen && tar -x -f carried")
     }
     try await nixosAnywhere(["disko", "install"])
-    pin()
+    pin(await request.ownSystems?.system(of: node.name.value)?.extraFiles.publicHostKey)
     if system != .installer {
       // Another kernel may have another name for the disk. A report that is lost is repeated at the next network boot.
       try await run(
@@ -89,29 +90,31 @@ struct NodeInstallation: Sendable {
     if RestoreHold(of: node) != nil { tell(RestoreHold.nextStep(for: node.identity)) }
   }
 
-  /// Runs phases of `install.json` within their time limits.
+  /// Runs phases of nixos-anywhere within their time limits.
   private func nixosAnywhere(_ phases: [String]) async throws(Objection) {
     tell("nixos-anywhere: " + phases.joined(separator: ", "))
-    let plan = try? JSONReader.parse(HostFile.read(results + "/install.json", limit: 64 << 20))
-    guard var words = plan?["argv"]?.elements?.compactMap(\.text),
-      let index = words.dropLast().firstIndex(of: "--phases")
-    else {
-      throw Objection("has no install.json in \(results)", "add nixos to its `outputs`")
-    }
-    words[index + 1] = phases.joined(separator: ",")
+    let ownSystem = await request.ownSystems?.system(of: node.name.value)
+    var words =
+      if let ownSystem { ownSystem.arguments(phases: phases) } else { try generatedArguments(phases) }
     // The operator's ssh configuration knows the node by this name.
     if let host = words.dropLast().firstIndex(of: "--target-host") {
       words[host + 1] = "root@" + node.installer.destination
     }
     if let kexec = request.kexec { words += ["--kexec", WorkingFolder().absolute(kexec)] }
-    let seconds = phases.reduce(0) { $0 + (plan?["timeLimits"]?[$1]?.number ?? 3600) }
+    let seconds = NixOSAnywhereCommand.timeLimits.filter { phases.contains($0.phase) }.map(\.seconds).reduce(
+      0, +)
     let options: [String]
     do throws(ConnectionFailure) { options = try await shell.options(for: node.installer) } catch {
       throw Objection(error.message, Self.retry)
     }
     let variables = try host { () throws(HostError) in try checkingHostKeys(options) }
-    let start = ["env", "--chdir", request.out] + variables + ["timeout", "--foreground", "\(seconds)"]
-    let command = try InstallSecrets(node, request).lent(words, after: start)
+    let start = variables + ["timeout", "--foreground", "\(seconds)"]
+    let command =
+      if let ownSystem {
+        try ownSystem.addingFiles(to: ["env"] + start + words)
+      } else {
+        try InstallSecrets(node, request).lent(words, after: ["env", "--chdir", request.out] + start)
+      }
     let result: HostProgram.Result
     do throws(HostError) {
       result = try await HostProgram.runAside(command, limit: 1 << 30, seconds: seconds + 60)
@@ -121,9 +124,17 @@ struct NodeInstallation: Sendable {
     guard result.status == 0 else {
       let reason = result.status == 124 ? "took longer than \(seconds) s" : "exited with \(result.status)"
       throw Objection(
-        "is not installed: nixos-anywhere \(reason) in \(words[index + 1]): \(result.lastErrors)",
+        "is not installed: nixos-anywhere \(reason) in \(phases.joined(separator: ",")): \(result.lastErrors)",
         Self.retry)
     }
+  }
+
+  /// Returns the command that installs the generated flake, whose paths are relative to the output directory.
+  private func generatedArguments(_ phases: [String]) throws(Objection) -> [String] {
+    guard node.outputs.contains(.nixos), node.ownConfiguration == nil,
+      let command = NixOSAnywhereCommand(for: node)
+    else { throw Objection("has no NixOS configuration to install", "add nixos to its `outputs`") }
+    return command.arguments(fleetDirectory: node.fleet.description, phases: phases)
   }
 
   /// Variables for nixos-anywhere. It turns host key checks off, and ssh takes the first value of an option: so it gets an

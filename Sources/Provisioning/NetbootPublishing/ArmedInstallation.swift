@@ -4,7 +4,7 @@ public import Diagnostics
 public import DiskGuard
 internal import FleetModel
 internal import Host
-internal import MachineInstallation
+public import MachineInstallation
 package import Pipeline
 internal import Profiles
 
@@ -18,6 +18,8 @@ public struct ArmedInstallation {
   public var kexec: String?
   /// For Debian over a running Linux.
   public var root = RootOptions()
+  /// For the nodes of a fleet with `flake`.
+  public var files: PassedFiles = .init()
 
   public struct Outcome {
     public var report: Report
@@ -45,6 +47,9 @@ public struct ArmedInstallation {
     guard selection.parts.count == 1 else {
       throw .usage("install takes the nodes of one fleet", help: "run it once for each fleet")
     }
+    guard !part.context.fleet.hasOwnFlake else {
+      return FleetChecking.report(on: part.nodes, in: part.context).errors
+    }
     let built = try await FleetBuild(part, registry: selection.registry, settings: settings).run()
     // The command has shown the warnings about the profiles. The others are about the output and the store.
     for finding in built.report.only(.warning).sorted where finding.span == nil {
@@ -65,15 +70,19 @@ public struct ArmedInstallation {
     confirm: ([OrderedDisk]) -> Bool,
     tell: @escaping @Sendable (String) -> Void
   ) async throws(CommandFailure) -> Outcome {
-    let selection = try FleetSelection(profiles: profiles, operands: nodes, takesFleets: true).having(
-      .installation)
+    let selection = try FleetSelection(profiles: profiles, operands: nodes, takesFleets: true)
     var outcome = Outcome(report: selection.report.errors, registry: selection.registry)
     guard let part = selection.parts.first, !outcome.report.hasErrors else { return outcome }
+    let ownSystems = try OwnSystems(of: part, files: files, secrets: settings.secrets, out: settings.out)
     outcome.report = try await Self.build(part, of: selection, settings)
+    if let ownSystems, !outcome.report.hasErrors {
+      let nodes = part.nodes.compactMap { FleetLoading.node($0, in: part.context).value?.node }
+      outcome.report = await ownSystems.check(nodes, tell: tell)
+    }
     guard !outcome.report.hasErrors else { return outcome }
     var request = InstallRequest(
       out: settings.out, secrets: settings.secrets, pins: pins, wiped: wiped, kexec: kexec)
-    (request.root, request.jobs) = (root, settings.jobs)
+    (request.root, request.jobs, request.ownSystems) = (root, settings.jobs, ownSystems)
     var installation = try await FleetInstallation(part, request)
     outcome.comparison = installation.comparison
     if !outcome.comparison.isEmpty { compare(outcome.comparison) }

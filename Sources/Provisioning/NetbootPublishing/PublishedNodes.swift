@@ -73,9 +73,11 @@ extension PublishedNodes {
           let placed: PlacedNode = PlacedNode(node: found.node, folder: part.context.profiles.folder)
           if found.lacksHardware { awaited.append(placed) } else { nodes.append(placed) }
         } else if part.isByName, !report.hasErrors {
-          throw .usage(
-            "netboot is not among the outputs of \(name)",
-            help: "set `outputs+: [netboot]` in its profile")
+          throw context.fleet.hasOwnFlake
+            ? .usage("\(name) has no MAC address to boot from", help: "add `mac` to its profile")
+            : .usage(
+              "netboot is not among the outputs of \(name)",
+              help: "set `outputs+: [netboot]` in its profile")
         }
       }
     }

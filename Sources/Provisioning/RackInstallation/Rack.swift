@@ -137,6 +137,9 @@ struct Rack: Sendable {
 extension RackRequest {
   /// Orders name the disks, and machines report their keys.
   var overSSH: InstallRequest {
-    InstallRequest(out: settings.out, secrets: settings.secrets, pins: [:], wiped: [], kexec: kexec)
+    var request = InstallRequest(
+      out: settings.out, secrets: settings.secrets, pins: [:], wiped: [], kexec: kexec)
+    request.ownSystems = ownSystems
+    return request
   }
 }

@@ -52,8 +52,8 @@ extension Rack {
       return Objection("has no disk in its profile", "add `disk`, or --without \(machine.name)")
     }
     guard machine.node.outputs.contains(.netboot) else {
-      return Objection(
-        "has no netboot among its outputs", "set `outputs+: [netboot]`, or add --without \(machine.name)")
+      let edit = fleet.hasOwnFlake ? "add its `mac`" : "set `outputs+: [netboot]`"
+      return Objection("does not boot from the network", "\(edit), or add --without \(machine.name)")
     }
     if case .nixos = machine.node.netboot.image?.value {
       return Objection("boots an image of Nix, which does not report whether the hardware matches", byHand)
@@ -96,6 +96,10 @@ extension Rack {
       return report
     }
     guard HostProgram.find("nixos-anywhere") != nil else { throw ArmedInstallation.noNixosAnywhere }
+    if let ownSystems = request.ownSystems {
+      let report = await ownSystems.check(machines.map(\.node), tell: request.tell)
+      return report.hasErrors || request.isTrial ? report : await ownSystems.build(tell: request.tell)
+    }
     let flake: GeneratedFlake = GeneratedFlake(fleet, outputDirectory: request.settings.out)
     var report: Report = await flake.checkSystems(beforeInstalling: systems)
     if let warning = flake.unpinnedInputsWarning { report.add(warning) }

@@ -31,6 +31,9 @@ public struct RackInstallation {
     confirm: (RackInstallation) throws(CommandFailure) -> Bool, deploy: Rollout
   ) async throws(CommandFailure) -> RackInstallation {
     try requireHardware(of: part, request)
+    var request = request
+    request.ownSystems = try OwnSystems(
+      of: part, files: request.files, secrets: request.settings.secrets, out: request.settings.out)
     var installation: RackInstallation = RackInstallation()
     installation.report = try await ArmedInstallation.build(part, of: selection, request.settings)
     guard !installation.report.hasErrors else { return installation }

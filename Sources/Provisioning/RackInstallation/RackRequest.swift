@@ -2,6 +2,7 @@ public import Building
 public import DebianInstallation
 public import DiskGuard
 public import FleetModel
+public import MachineInstallation
 public import NetbootPublishing
 public import Power
 
@@ -23,6 +24,9 @@ public struct RackRequest: Sendable {
   public var interrupted: Set<Name> = []
   /// The tarball with NixOS's installer.
   public var kexec: String?
+  /// For the nodes of a fleet with `flake`.
+  public var files: PassedFiles = .init()
+  var ownSystems: OwnSystems?
   public var rootOptions: RootOptions = RootOptions()
   public var tell: @Sendable (String) -> Void = { _ in }
   /// For what a person has to see even beside JSON.

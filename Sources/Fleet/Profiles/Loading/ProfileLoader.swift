@@ -94,7 +94,7 @@ public struct ProfileLoader {
     var fleet = composition.merge(base.map { layer($0) }, layer(tree), as: FleetKeys.schema)
     report.merge(composition.report)
     if fleet.contains(FleetKeys.flake) {
-      fleet = OwnFlakeFilter.removeKeys(from: fleet, except: OwnFlakeKeys.fleet, report: &report)
+      fleet = OwnFlakeFilter.removeKeys(from: fleet, except: OwnFlakeKeys.bootingFleet, report: &report)
     }
     if isWhole {
       let missing = Completeness.report(on: fleet, as: FleetKeys.schema)

@@ -21,6 +21,8 @@ public struct FleetResolution {
   private var flakeGroupNumbers: [FlakeSettings: Int] = [:]
   private var flakeGroups: [Name: Int] = [:]
   private var bases: ComposedNode.Bases = [:]
+  /// The merged settings of each node, in a fleet with `flake`.
+  private var ownFlakeSettings: [YAMLNode] = []
   private var effects: EffectCheck
   private var droppedItems: DroppedItemCheck = .init()
   private let sources: SourceReader
@@ -93,6 +95,9 @@ public struct FleetResolution {
     if incomplete.isEmpty, !report.hasErrors, !fleet.roster.isEmpty {
       findUnusedServices(Set(runners.keys).union(fleet.groups.values.map(\.service.value)))
       report.merge(effects.report)
+      if fleet.hasOwnFlake, fleet.roster.allSatisfy(\.macs.isEmpty) {
+        report.merge(OwnFlakeFilter.reportBootKeys(in: profiles, nodeSettings: ownFlakeSettings))
+      }
     }
     report.merge(profiles.reading.weigh(droppedItems.report))
     if !fleet.hasOwnFlake, profiles.fleet[FleetKeys.release]?[written: ReleaseKeys.from] != nil {
@@ -200,8 +205,9 @@ public struct FleetResolution {
     entry.hostName = node.tree[NodeKeys.hostname]
     entry.hostID = node.tree[NodeKeys.hostID]
     entry.isNixOS = node.isNixOS
-    entry.hasFirewall =
-      node.tree[NodeKeys.firewall]?.value ?? (node.isNixOS && !context.fleet.hasOwnFlake)
+    entry.firewall =
+      context.fleet.hasOwnFlake
+      ? .modules : node.tree[NodeKeys.firewall]?.value ?? (node.isNixOS ? .enabled : .disabled)
     if let netboot = node.tree[NodeKeys.netboot] {
       let uuid = netboot[NetbootKeys.uuid]
       entry.machineNumbers =
@@ -251,6 +257,7 @@ public struct FleetResolution {
     let overridden = ownTemplates.mapValues(\.tree)
     let decoder = NodeDecoder(tree: node.tree, entry: entry, fleet: context.fleet)
     if context.fleet.hasOwnFlake {
+      ownFlakeSettings.append(node.tree)
       let services = entry.services.compactMap { overridden[$0] ?? context.templates[$0]?.tree }
       for tree in services where tree.contains(ServiceKeys.existingUnit) {
         OwnFlakeFilter.removeKeys(from: tree, except: OwnFlakeKeys.service, report: &report)

@@ -11,7 +11,7 @@ enum DiskKeyAdvice {
         + "put the data on an additional disk in `disks`, and set `keep: true` there"
     }
     if [DiskoFileKeys.schema.title, WipedDiskKeys.schema.title].contains(title) {
-      return "remove `keep`; to keep a disk, leave it out of the disko file and of `wipes`"
+      return "remove `keep`, which disko would ignore; to keep a disk, leave it out of disko and of `wipes`"
     }
     let parts = [
       VolumeKeys.schema, PartitionKeys.schema, SubvolumeKeys.schema, LogicalVolumeKeys.schema,

@@ -30,8 +30,11 @@ struct FlakeModules {
   let usage: ModuleUsage
   let hasPackages: Bool
 
-  var files: [ModuleText] {
-    let names = usedNames
+  var files: [ModuleText] { Self.files(for: usedNames) }
+
+  /// Returns these modules, and the files that they read.
+  static func files(for modules: Set<String>) -> [ModuleText] {
+    let names = modules.union(modules.flatMap { dependencies[$0] ?? [] })
     return (ModuleTexts.all + ModuleTexts.programs).filter { names.contains($0.name) }
   }
 
@@ -43,6 +46,6 @@ struct FlakeModules {
       node.services.contains { Self.servicesWithSwitch.contains($0.description) }
     }
     if hasSwitchedStep, names.contains("first-boot-automation.nix") { names.insert("step-switches.nix") }
-    return names.union(names.flatMap { Self.dependencies[$0] ?? [] })
+    return names
   }
 }

@@ -37,6 +37,8 @@ public enum ModuleTexts {
     ModuleText(name: "netboot-base.nix", text: Resource.netbootBase),
     ModuleText(name: "node-installers.nix", text: Resource.nodeInstallers),
     ModuleText(name: "node-modules.nix", text: Resource.nodeModules),
+    ModuleText(name: "one-way-holds.nix", text: Resource.oneWayHolds),
+    ModuleText(name: "own-installation.nix", text: Resource.ownInstallation),
     ModuleText(name: "package.nix", text: Resource.package),
     ModuleText(name: "restore-hold.nix", text: Resource.restoreHold),
     ModuleText(name: "rollout-tasks.nix", text: Resource.rolloutTasks),
@@ -59,6 +61,11 @@ public enum ModuleTexts {
       ModuleText(name: "prune-links.sh", text: Resource.pruneLinks),
       ModuleText(name: "vm-health.sh", text: ScriptProbe.script),
     ]
+
+  /// `own-installation.nix`, which guards the installation of a user's own flake, and the files that it reads.
+  public static var ownInstallation: [ModuleText] {
+    FlakeModules.files(for: ["own-installation.nix", "disk-checks.nix", "disk-guard.nix"])
+  }
 
   /// disk-guard.nix has its own imagegen-is, which relies on udev.
   static let guardPrograms: [ModuleText] = DiskGuard.programs.filter { $0.name != "imagegen-is" }.map {

@@ -24,6 +24,16 @@ struct FlakeSource: Sendable {
     _ = try await runNix("build", arguments: ["--no-link"] + arguments(selecting: attribute))
   }
 
+  /// Returns a Nix expression for the directory's path, which a pure evaluation of another flake may read.
+  func pinDirectory() async throws(FlakeError) -> String {
+    let output = try await runNix("hash", "path", options: ["."])
+    let hash = String(decoding: output, as: UTF8.self).filter { !$0.isWhitespace }
+    // A string of JSON is one of Nix, except that Nix also expands `${`.
+    let path = String(decoding: JSONValue.string(directory).compact, as: UTF8.self).replacing(
+      "$", with: "\\$")
+    return #"(builtins.fetchTree { type = "path"; path = \#(path); narHash = "\#(hash)"; }).outPath"#
+  }
+
   /// Returns the arguments of `nix` that select an output of the flake and leave its lock file unchanged.
   private func arguments(selecting attribute: [String]) -> [String] {
     let quotedNames = attribute.map { $0.contains(".") ? "\"\($0)\"" : $0 }
@@ -66,22 +76,26 @@ struct FlakeSource: Sendable {
 
   /// Runs a `nix` subcommand and returns its output, or `nil` if that is not JSON. Throws if Nix fails.
   private func runNix(_ subcommand: String, arguments: [String]) async throws(FlakeError) -> JSONValue? {
+    let output = try await runNix(subcommand, options: ["--json", "--no-warn-dirty"] + arguments)
+    return try? JSONReader.parse(output)
+  }
+
+  /// Runs a `nix` subcommand and returns its output. Throws if Nix fails.
+  private func runNix(_ words: String..., options: [String]) async throws(FlakeError) -> [UInt8] {
+    let subcommand = words.joined(separator: " ")
     guard HostProgram.find("nix") != nil else {
       throw FlakeError(message: "nix is not installed here", remedy: "install Nix")
     }
     let result: HostProgram.Result
     do throws(HostError) {
       result = try await HostProgram.runAside(
-        [
-          "env", "--chdir", directory, "nix", "--extra-experimental-features", "nix-command flakes",
-          subcommand,
-          "--json", "--no-warn-dirty",
-        ] + arguments,
+        ["env", "--chdir", directory, "nix", "--extra-experimental-features", "nix-command flakes"] + words
+          + options,
         seconds: Self.timeoutSeconds, listener: messages.parseLine)
     } catch {
       throw FlakeError(message: "nix \(subcommand) did not finish: \(error.message)")
     }
     guard result.status == 0 else { throw FlakeError(subcommand: subcommand, standardError: result.errors) }
-    return try? JSONReader.parse(result.output)
+    return result.output
   }
 }

@@ -75,11 +75,7 @@ actor FleetFlake {
     guard let derivation = derivations[node] else { return }
     let messages = NixMessages(progress: progress)
     if case .own(let flake, let configurations) = origin {
-      let attribute = [
-        "nixosConfigurations", configurations[node] ?? node.description, "config", "system", "build",
-        "toplevel",
-      ]
-      try await flake.buildIfFlakeHasNixConfig(attribute, messages: messages)
+      try await flake.buildIfFlakeHasNixConfig(configurations[node] ?? node.description, messages: messages)
     }
     try await FlakeSource(directory: ".", messages: messages).build(derivation: derivation)
     warnings[node, default: []] += messages.warnings

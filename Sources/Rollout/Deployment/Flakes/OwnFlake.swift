@@ -72,22 +72,23 @@ public struct OwnFlake: Sendable {
     }
   }
 
-  /// Builds an output through the flake if that has `nixConfig` settings, such as caches, so that they apply.
+  /// Builds a configuration's system through the flake if that has `nixConfig` settings, such as caches, so that they apply.
   ///
   /// Does nothing otherwise, because building this way evaluates the flake once more.
-  func buildIfFlakeHasNixConfig(_ attribute: [String], messages: NixMessages) async throws(FlakeError) {
+  func buildIfFlakeHasNixConfig(_ configuration: String, messages: NixMessages) async throws(FlakeError) {
     // Nix accepts the settings only as a literal attribute of this file.
     let contents = try? HostFile.read(directory + "/flake.nix", limit: Self.maximumFileBytes)
     guard let contents, contents.contains(Array("nixConfig".utf8)) else { return }
     var source = try makeSource()
     source.messages = messages
-    try await source.build(attribute: attribute)
+    try await source.build(
+      attribute: ["nixosConfigurations", configuration, "config", "system", "build", "toplevel"])
   }
 
   /// Returns the source through which Nix reads the flake: its git repository, or else its whole directory.
   ///
   /// Throws if Nix would not find the flake, or would copy private files into its store.
-  private func makeSource() throws(FlakeError) -> FlakeSource {
+  func makeSource() throws(FlakeError) -> FlakeSource {
     guard (try? HostFile.status(directory + "/flake.nix")) != nil else {
       throw FlakeError(
         message: "\(displayPath) does not exist", remedy: "name the directory of your flake")
@@ -144,5 +145,5 @@ public struct OwnFlake: Sendable {
   }
 
   /// The path of flake.nix as messages show it.
-  private var displayPath: String { WorkingFolder().shown(directory + "/flake.nix") }
+  var displayPath: String { WorkingFolder().shown(directory + "/flake.nix") }
 }

@@ -2,6 +2,7 @@ internal import CommandLineKit
 internal import DebianInstallation
 internal import Diagnostics
 internal import Host
+internal import MachineInstallation
 
 extension OptionSpec {
   static let mirror: OptionSpec = .init("mirror", .one("URL"), help: "Debian mirror, or file of apt sources")
@@ -9,9 +10,15 @@ extension OptionSpec {
     "allow-key", .many("PATH"),
     help: "accept this private key that a package makes, although all machines share it")
   static let kexec: OptionSpec = .init("kexec", .one("FILE"), help: "tarball of NixOS's kexec installer")
+  static let extraFiles: OptionSpec = .init(
+    "extra-files", .many("[NODE=]DIR"),
+    help: "with your own flake: copy this directory to / of the new system, and pin a host key in it")
+  static let diskKey: OptionSpec = .init(
+    "disk-key", .many("[NODE=]PATH=FILE"),
+    help: "with your own flake: give disko the content of FILE as the key file PATH")
 }
 
-/// The options that say where an operating system comes from: `--mirror`, `--allow-key` and `--kexec`.
+/// The options that say where an operating system and its files come from, such as `--mirror` and `--kexec`.
 ///
 /// Their files are opened only on request, as they may be pipes that can be read once.
 struct SystemOptions {
@@ -22,11 +29,20 @@ struct SystemOptions {
   private let mirror: String?
   private let allowedKeys: [String]
   private let kexecPath: String?
+  private let extraFiles: [String]
+  private let diskKeys: [String]
 
   init(_ arguments: ParsedArguments) {
     mirror = arguments.value(of: .mirror)
     allowedKeys = arguments.values(of: .allowKey)
     kexecPath = arguments.value(of: .kexec)
+    extraFiles = arguments.values(of: .extraFiles)
+    diskKeys = arguments.values(of: .diskKey)
+  }
+
+  /// Reads the files that nixos-anywhere passes on to nodes from the user's own flake.
+  func loadPassedFiles() throws -> PassedFiles {
+    try PassedFiles(extraFiles: extraFiles, diskKeys: diskKeys)
   }
 
   /// Returns the mirror as a URL that apt supports, or as an absolute path, since mmdebstrap runs in another directory.

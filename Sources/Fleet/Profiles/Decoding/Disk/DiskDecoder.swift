@@ -51,10 +51,11 @@ struct DiskDecoder {
   }
 
   /// Returns the user's disko file and what the profile says about it, or `nil` if the node has no such file.
-  func decodeDiskoFile() -> OwnDisks? {
-    guard let disk = settings[NodeKeys.disk], let file = disk.sourcedText ?? disk[DiskoFileKeys.file] else {
-      return nil
-    }
+  ///
+  /// - Parameter flake: The directory of the user's flake, if that has the layout.
+  func decodeDiskoFile(inFlake flake: Sourced<String>?) -> OwnDisks? {
+    guard let disk = settings[NodeKeys.disk], let file = flake ?? disk.sourcedText ?? disk[DiskoFileKeys.file]
+    else { return nil }
     var ownDisks = OwnDisks(
       file: file, firmware: disk[DiskoFileKeys.firmware] ?? Self.defaultFirmware,
       generations: disk[DiskoFileKeys.generations], disks: decodeDisks(in: DiskoFileKeys.wipes, of: disk))

@@ -25,7 +25,7 @@ struct NodeDecoder {
     node.outputs = tree.nodeOutputs
     if fleet.hasOwnFlake {
       node.ownConfiguration = tree[NodeKeys.configuration] ?? entry.name.map(\.description)
-      node.outputs = [.nixos]
+      node.outputs = tree.contains(NodeKeys.mac) ? [.nixos, .netboot] : [.nixos]
       node.firstBoot.isEnabled = Sourced(false, .standard("flake"))
     }
     node.netboot = decodeNetboot()

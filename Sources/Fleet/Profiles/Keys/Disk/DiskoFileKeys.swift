@@ -16,7 +16,10 @@ enum DiskoFileKeys {
 
   static let wipes: Field = .init(
     "wipes", type: .map(key: Grammar.name, value: .object(WipedDiskKeys.schema)),
-    summary: "Disks that the file partitions, by disko's names. The installer refuses any that differs.",
+    summary: """
+      Disks that the file partitions, by disko's names. The installer refuses any that differs. In a fleet with \
+      `flake`, write it without `file`.
+      """,
     example: "{main: {device: /dev/disk/by-id/virtio-node01, size: 100GiB}}")
 
   static let keyFiles: Field = .init(

@@ -77,9 +77,8 @@ struct ComposedNode: Sendable {
       tree = composition.merge(
         tree, YAMLNode(content: .mapping([change]), span: tree.span), as: NodeKeys.schema)
     }
-    if profiles.ownFlake != nil {
-      tree = OwnFlakeFilter.removeKeys(from: tree, except: OwnFlakeKeys.node, report: &report)
-    }
+    let hasOwnFlake = profiles.ownFlake != nil
+    if hasOwnFlake { tree = OwnFlakeFilter.removeNodeKeys(from: tree, report: &report) }
     var isWhole = base.isWhole
     // What is taken away may be in a list of a role that cannot be read.
     if isWhole, !report.hasErrors { report.merge(composition.report) }
@@ -92,8 +91,9 @@ struct ComposedNode: Sendable {
     }
     var openDisk: Report = Report()
     if isWhole, !report.hasErrors {
-      let missing: Report = Completeness.report(on: tree, as: NodeKeys.composedSchema)
-      openDisk = discoverable(of: missing, in: tree)
+      let schema = hasOwnFlake ? OwnFlakeKeys.composedNodeSchema : NodeKeys.composedSchema
+      let missing: Report = Completeness.report(on: tree, as: schema)
+      if !hasOwnFlake { openDisk = discoverable(of: missing, in: tree) }
       for finding in missing.diagnostics where !openDisk.diagnostics.contains(finding) { report.add(finding) }
       if report.hasErrors { report.merge(openDisk) }
       report.merge(unused(in: file, name: name.value, services: services))
@@ -206,10 +206,12 @@ struct ComposedNode: Sendable {
   /// Links in order, the short form (`mac`, `addresses`) as one link.
   var linkNodes: [(name: Sourced<Name>, node: YAMLNode)] {
     if tree.contains(NodeKeys.links) { return tree.namedEntries(in: NodeKeys.links) }
-    guard let mac = tree[written: NodeKeys.mac] ?? tree[NodeKeys.addresses] else { return [] }
+    let card = tree[written: NodeKeys.mac] ?? tree[written: NodeKeys.interface]
+    guard let mac = card ?? tree[NodeKeys.addresses] else { return [] }
     let network = tree.namedEntries(in: NodeKeys.addresses).first?.name
     guard let name = network ?? Name("lan").map({ Sourced($0, mac.origin) }) else { return [] }
-    let entries = tree.entries.filter { $0.key == NodeKeys.mac.name || $0.key == NodeKeys.addresses.name }
+    let keys = [NodeKeys.mac.name, NodeKeys.interface.name, NodeKeys.addresses.name]
+    let entries = tree.entries.filter { keys.contains($0.key) }
     return [(name, YAMLNode(content: .mapping(entries), span: mac.span))]
   }
 

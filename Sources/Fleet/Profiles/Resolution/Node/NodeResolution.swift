@@ -110,8 +110,8 @@ public struct NodeResolution {
     let decoder = DiskDecoder(settings: composed.tree, secrets: context.fleet.secrets)
     node.disk = decoder.decodeLayout(allowingUnknownHardware: context.awaitsHardware)
     node.disk?.isForNixOS = composed.isNixOS
-    node.ownDisks = decoder.decodeDiskoFile()
-    guard let path = node.ownDisks?.file,
+    node.ownDisks = decoder.decodeDiskoFile(inFlake: context.profiles.ownFlake)
+    guard !context.fleet.hasOwnFlake, let path = node.ownDisks?.file,
       let text = includedFiles.readFile(at: path, describedAs: "disko file", record: &record)
     else { return }
     let module = includedFiles.readModule(at: path, record: &record)

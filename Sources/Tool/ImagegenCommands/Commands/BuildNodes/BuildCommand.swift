@@ -50,6 +50,7 @@ struct BuildCommand: Command {
   private var settings: BuildSettings
 
   var writesBootImage: Bool { settings.bootImage != nil }
+  var writesSecrets: Bool { settings.decrypts }
 
   init(_ arguments: ParsedArguments, in session: Session) throws {
     nodes = try NodeOperands(arguments, in: session)
@@ -72,10 +73,7 @@ struct BuildCommand: Command {
     } else {
       for part in selection.parts {
         guard !part.context.fleet.hasOwnFlake else {
-          report.merge(FleetChecking.report(on: part.nodes, in: part.context))
-          session.tell(
-            "\(part.context.fleet.name.value) has its own flake: nothing to generate; `\(imagegen: .deploy)` has Nix build its systems"
-          )
+          report.merge(try describeOwnFlake(of: part, among: selection, in: session))
           continue
         }
         let outcome = try await buildNodes(of: part, among: selection, in: session)

@@ -3,6 +3,7 @@ internal import DiagnosticRendering
 internal import Diagnostics
 internal import DiskGuard
 internal import Encodings
+internal import MachineInstallation
 internal import NetbootPublishing
 internal import Pipeline
 
@@ -27,6 +28,9 @@ struct InstallCommand: Command {
         "compare the machine with the profile, and print the command that replaces its system"),
       .init("imagegen install node01 --kexec kexec.tar.gz", "install NixOS on an armed machine"),
       .init(
+        "imagegen install db1 --kexec kexec.tar.gz --extra-files keys/db1 --disk-key /tmp/disk.key=luks.txt",
+        "install a node from your own flake, with its host key and its passphrase"),
+      .init(
         "imagegen install rack --from pxe1:/srv/pxe",
         "power on, install and deploy all new machines of a fleet"),
     ])
@@ -37,7 +41,7 @@ struct InstallCommand: Command {
   private static let installationSpecs: [OptionSpec] = [
     .wipe.withHelp(
       "allow wiping this disk on a node that is not armed; its serial number, or its size if it has none"),
-    .kexec, .mirror, .allowKey,
+    .kexec, .extraFiles, .diskKey, .mirror, .allowKey,
   ]
 
   private let nodeNames: [String]
@@ -114,6 +118,7 @@ struct InstallCommand: Command {
   private func makeInstallation() throws -> ArmedInstallation {
     var installation = ArmedInstallation()
     installation.kexec = try system.readableKexecPath()
+    installation.files = try system.loadPassedFiles()
     installation.wiped = disksToWipe
     installation.root = try system.loadRootOptions()
     for pin in pins {

@@ -6,6 +6,7 @@ internal import Encodings
 internal import FleetAccess
 internal import FleetModel
 internal import Host
+internal import MachineInstallation
 internal import NetbootPublishing
 internal import Pipeline
 internal import Power
@@ -70,9 +71,7 @@ struct RackInstallMode {
     var request = baseRequest
     var selection = try MissingLocks(session: session, consent: consent).writeAndReload {
       try FleetSelection(
-        profiles: session.profiles, operands: nodeNames, places: session.places, takesFleets: true
-      )
-      .having(.installation)
+        profiles: session.profiles, operands: nodeNames, places: session.places, takesFleets: true)
     }
     if let context = selection.parts.first?.context {
       request.interrupted = try context.fleet.resolveGroups(interruptedGroups)
@@ -186,6 +185,7 @@ struct RackInstallMode {
     let system = SystemOptions(arguments)
     request.isAgain = arguments.contains(Options.again)
     request.kexec = try system.readableKexecPath()
+    request.files = try system.loadPassedFiles()
     request.wipe = try WipeOptions(arguments, defaultExpiry: "1h").makeRequest()
     request.rootOptions = try system.loadRootOptions()
     guard request.wipe.lifetime != nil else {
@@ -211,7 +211,7 @@ struct RackInstallMode {
       arguments.operands
       + arguments.repeatedArguments(
         for: Options.from, .without, .interrupt, .wipe, .atOnce, .expires, .kexec, .mirror, .allowKey,
-        .kernel, .modules, .installer, .ipxe)
+        .extraFiles, .diskKey, .kernel, .modules, .installer, .ipxe)
       + arguments.repeatedArguments(for: Options.again, .grub, Options.pinReported)
       + consent.repeatedArguments
     let command = OfferedCommand(.install, repeatedArguments.map(shellWord))

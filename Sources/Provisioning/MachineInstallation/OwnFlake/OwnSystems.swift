@@ -1,0 +1,132 @@
+internal import Deployment
+package import Diagnostics
+internal import DiskGuard
+internal import Encodings
+package import FleetModel
+internal import Host
+internal import NetbootEmission
+internal import NixEmission
+package import Pipeline
+internal import Profiles
+internal import RolloutPlanning
+package import SecretStore
+
+/// Evaluates, checks and builds the systems that one installation takes from the user's own flake.
+package actor OwnSystems {
+  private let flake: OwnFlake
+  private let files: PassedFiles
+  private var systems: [Name: OwnSystem] = [:]
+
+  /// Returns `nil` for a fleet without `flake`. Throws if the selected nodes would ignore one of the files.
+  package init?(of part: FleetSelection.Part, files: PassedFiles, secrets: SecretStores, out: String)
+    throws(CommandFailure)
+  {
+    try files.checkUse(by: part.nodes, of: part.context.fleet)
+    guard let directory = part.context.profiles.ownFlake?.value else { return nil }
+    flake = OwnFlake(directory: directory, secretsDirectory: secrets.path, outputDirectory: out)
+    self.files = files
+  }
+
+  /// Evaluates the systems of the nodes that have disks, and returns the reasons not to install them.
+  package func check(_ nodes: [Node], tell: @Sendable (String) -> Void) async -> Report {
+    var report = Report()
+    for node in nodes where !node.machineDisks.isEmpty {
+      tell("\(node.name.value): evaluating its system")
+      let checked = await examine(node)
+      report.merge(checked.report)
+      guard let system = checked.value else { continue }
+      systems[node.name.value] = system
+      if system.extraFiles.hasNewHostKey, system.details.hasEncryptedSecrets {
+        tell(
+          "note: \(node.name.value) gets a new host key; if sops-nix or agenix decrypts with the former one, "
+            + "pass that with --extra-files")
+      }
+    }
+    return report
+  }
+
+  /// Builds the systems that have passed the checks, and stops at the first failure.
+  package func build(tell: @escaping @Sendable (String) -> Void) async -> Report {
+    for (name, system) in systems.sorted(by: { $0.key < $1.key }) {
+      tell("\(name): building its system")
+      let derivations = [system.details.diskoScript.derivation, system.details.system.derivation]
+      let report = await flake.build(derivations, of: system.node) { tell("\(name): \($0)") }
+      if report.hasErrors { return report }
+    }
+    return Report()
+  }
+
+  /// Returns the system of a node that has passed the checks.
+  func system(of node: Name) -> OwnSystem? { systems[node] }
+
+  private func examine(_ node: Node) async -> Checked<OwnSystem> {
+    let name = node.name.value
+    let (directory, diskKeys) = (files.directory(for: name), files.diskKeys(for: name))
+    // This comes first, because the evaluation already copies the flake.
+    if let exposed = ([directory].compactMap(\.self) + diskKeys.map(\.localPath)).first(where: flake.includes)
+    {
+      let objection = Objection(
+        "would have \(exposed) in the Nix store, because it is part of the flake",
+        "move it out of the flake's directory, and out of git")
+      return Checked(nil, Report(objection.finding(OwnFlakeRules.exposure, about: name)))
+    }
+    do throws(Objection) {
+      let evaluated = try await evaluate(node)
+      guard let configuration = evaluated.value.map(OwnConfiguration.init) else {
+        return Checked(nil, evaluated.report)
+      }
+      let check = OwnConfigurationCheck(
+        node: node, configuration: configuration, suppliedKeyFiles: diskKeys.map(\.installerPath))
+      guard let details = configuration.details, check.objections.isEmpty else {
+        return refuse(name, because: check.objections)
+      }
+      let extraFiles = try ExtraFiles(in: directory, for: details)
+      if let twin = systems.first(where: { $0.value.extraFiles.publicHostKey == extraFiles.publicHostKey }) {
+        throw Objection(
+          "would have the same host key as \(twin.key)", "give each node its own, with --extra-files NODE=DIR"
+        )
+      }
+      return Checked(OwnSystem(node: node, details: details, extraFiles: extraFiles, diskKeys: diskKeys))
+    } catch {
+      return refuse(name, because: [error])
+    }
+  }
+
+  private func refuse(_ node: Name, because objections: [Objection]) -> Checked<OwnSystem> {
+    Checked(
+      nil, objections.reduce(into: Report()) { $0.add($1.finding(NetbootRules.installRefused, about: node)) })
+  }
+
+  /// Has Nix apply `own-installation.nix` to a node's configuration.
+  private func evaluate(_ node: Node) async throws(Objection) -> Checked<JSONValue> {
+    let entryPoint = "import ./own-installation.nix (builtins.fromJSON (builtins.readFile ./profile.json))\n"
+    let directory = try PrivateDirectory { directory throws(HostError) in
+      try HostFile.makeDirectories(directory + "/disk-guard", mode: 0o700)
+      let texts = ModuleTexts.ownInstallation.map { ($0.name, $0.text) } + [("default.nix", entryPoint)]
+      for (name, text) in texts {
+        try HostFile.write(Array(text.utf8), to: directory + "/" + name, mode: 0o644)
+      }
+      try HostFile.write(Self.guardOptions(of: node).pretty, to: directory + "/profile.json", mode: 0o644)
+    }
+    defer { try? HostFile.removeTree(directory.path) }
+    return await flake.evaluate(node, withFunctionIn: directory.path)
+  }
+
+  /// Returns the options of `disk-guard.nix` that follow from a node's profile.
+  private static func guardOptions(of node: Node) -> JSONValue {
+    let disks = node.machineDisks.map { disk in
+      JSONValue.Member(
+        disk.name.value.description,
+        .object([
+          "device": .string(disk.device.value.description), "serial": disk.serial.map { .string($0.value) },
+          "bytes": .integer(Int(clamping: disk.size.value.bytes)),
+        ]))
+    }
+    return .object([
+      "diskOwner": .string(node.identity),
+      "diskFirmware": node.firmware.flatMap { [.uefi, .bios].contains($0) ? .string($0.rawValue) : nil },
+      "refusesUnrecognisedDisks": .bool(DiskGuard.refusesUnrecognisedDisks(of: node)),
+      "disks": .object(disks),
+    ])
+  }
+}
