@@ -95,6 +95,7 @@ let
         grub.enable && builtins.any (boot: lib.remove "nodev" boot.devices != [ ]) grub.mirroredBoots
       ) "bios";
     mounts = map (one: { inherit (one) mountPoint fsType; }) fileSystems.wrong;
+    sshPorts = config.services.openssh.ports;
     hostKeys = map (key: {
       inherit (key) type;
       path = toString key.path;

@@ -2,9 +2,9 @@
 
 import os
 import re
+import tomllib
 import unittest
 
-import tomllib
 from pages import ROOT
 
 TABLES = tomllib.loads((ROOT / "Tests/Rollout/promises.toml").read_text())

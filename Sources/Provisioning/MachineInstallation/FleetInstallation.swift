@@ -99,7 +99,7 @@ public struct FleetInstallation: Sendable {
       return [
         Objection(
           "has no disk in its profile",
-          "add `\(key)`, or update the running machine with `\(imagegen: .deploy)`")
+          "update a running machine with `\(imagegen: .deploy)`; to wipe it instead, add `\(key)`")
       ]
     }
     if let objection = cluster.objection(to: name, wasInstalled: false) { return [objection] }

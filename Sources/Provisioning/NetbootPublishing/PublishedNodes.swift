@@ -99,6 +99,15 @@ extension PublishedNodes {
     var report = resolved.report
     if let request = node.disk { report.merge(DiskPlanner.plan(request).report) }
     if node.outputs.contains(.netboot) { report.merge(NetbootEmission.artifacts(for: node).report) }
+    if node.ownConfiguration != nil, node.outputs.contains(.netboot), node.access.allKeys.isEmpty {
+      report.add(
+        Diagnostic(
+          NetbootRules.installRefused, "\(node.name.value) has no ssh key that may log in to its boot image",
+          at: node.name.span,
+          help:
+            "add your public key to `authorized-keys` under `access`; the keys in your flake do not count there",
+          node: node.name.value.description))
+    }
     // Nothing boots by them. Let go here, where several nodes are worked on at a time.
     found.node.services = []
     return Checked(found, report)

@@ -73,8 +73,11 @@ class Firewall(MachineCase):
     def test_the_change_counts_as_opening_the_ports(self):
         self.write_node("web", services=["cache"])
         self.build()
-        self.write_node("web", services=["cache"], firewall="modules")
-        self.assertRegex(self.type("imagegen diff"), "firewall")
+        for firewall, effect in ("modules", "which may open any port"), (False, "which opens all ports"):
+            self.write_node("web", services=["cache"], firewall=firewall)
+            said = self.type("imagegen diff --fail-on port", 1)
+            self.assertIn(effect, said)
+            self.assertNotIn("closes", said)
 
     def test_another_system_has_no_modules(self):
         self.write_node("web", services=[], firewall="modules", target={"nixos": None, "distribution": "debian", "version": "13"})

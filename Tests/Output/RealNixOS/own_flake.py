@@ -88,8 +88,9 @@ class Examination(own.OwnFlakeCase):
     def test_a_disk_key_must_be_given_and_stays_out_of_the_store(self):
         self.change(LUKS % "")
         self.assertIn("asks for a passphrase", self.refusal())
-        for more in "", 'disko.enableConfig = false; fileSystems."/" = { device = "/dev/mapper/system"; fsType = "ext4"; };' \
-                        'fileSystems."/boot" = { device = "/dev/vda1"; fsType = "vfat"; };':
+        own_mounts = """disko.enableConfig = false; fileSystems."/" = { device = "/dev/mapper/system"; fsType = "ext4"; };
+            fileSystems."/boot" = { device = "/dev/vda1"; fsType = "vfat"; };"""
+        for more in "", own_mounts:
             self.change(LUKS % 'passwordFile = "/tmp/disk.key";' + more)
             self.assertIn("add --disk-key /tmp/disk.key=FILE", self.refusal())
         self.assert_accepted("--disk-key /tmp/disk.key=<(echo hunter2-of-a)")
@@ -115,7 +116,7 @@ class Examination(own.OwnFlakeCase):
         self.write_key("/ssh_host_ed25519_key")
         self.assertIn("gets that key from /etc/ssh/ssh_host_ed25519_key", self.refusal("--extra-files files"))
         self.type("mkdir -p files/etc/ssh; mv files/ssh_host* files/etc/ssh; chmod 644 files/etc/ssh/*")
-        self.type(re.search("`(chmod .*)`", self.refusal("--extra-files files"))[1])
+        self.type(re.search("`(chmod [^`]*)`", self.refusal("--extra-files files"))[1])
         self.assertNotIn("new host key", self.assert_accepted("--extra-files files"))
         self.write_fleet(", formed: false")
         self.write_node(own.DISK.replace("virtio-a", "virtio-b"), "b", 12)
@@ -133,8 +134,8 @@ class Examination(own.OwnFlakeCase):
         self.assert_accepted("--extra-files files")
 
     def test_an_initrd_with_sshd_needs_its_key(self):
-        self.change(f"""boot.initrd.network = {{ enable = true;
+        self.change(f"""services.openssh.ports = [ 2222 ]; boot.initrd.network = {{ enable = true;
             ssh = {{ enable = true; hostKeys = [ "/etc/initrd/ssh_host_ed25519_key" ]; authorizedKeys = [ "{own.KEY}" ]; }}; }};""")
         self.assertIn("needs /etc/initrd/ssh_host_ed25519_key", self.refusal())
         self.write_key("/etc/initrd/ssh_host_ed25519_key")
-        self.assert_accepted("--extra-files files")
+        self.assertIn("set `access.port` to 2222", self.assert_accepted("--extra-files files"))

@@ -1,9 +1,9 @@
 """Each refusal and warning in ../promises.toml gets the same answer on Debian and on NixOS, or the one that its row explains."""
 
 import re
+import tomllib
 
 import nixos
-import tomllib
 from hosts import EQUIPPED, INPUTS
 from lab import HERE, LabCase, eventually
 

@@ -2,6 +2,7 @@
 
 import activation
 
+ONE_NODE = {activation.FIRST: activation.NODES[activation.FIRST]}
 USER_WARNING = "warning: user activation for {name} failed"
 USER_LINES = ("Failed to reload user unit {unit}: {err}", "Failed to restart user unit {unit}: {err}",
               "Failed to start user unit {unit}: {err}", "Failed to restart nixos-activation.service: {err}",
@@ -13,7 +14,7 @@ VALUES = {"name": "worker", "unit": "extra.service", "err": "Unit is masked.", "
 
 
 class Outcomes(activation.ModuleCase):
-    nodes = {activation.FIRST: activation.NODES[activation.FIRST]}
+    nodes = ONE_NODE
 
     def fail_with(self, *lines):
         self.lab.on(activation.FIRST, "cat >/run/switch-fault", text="".join(line.format(**VALUES) + "\n" for line in lines))

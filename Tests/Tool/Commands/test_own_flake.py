@@ -1,6 +1,7 @@
 """A fleet with its own flake boots and installs its machines. RealNixOS/own_flake.py has the cases that need nixpkgs."""
 
 import pathlib
+import re
 import shlex
 import tempfile
 
@@ -45,6 +46,10 @@ class Profiles(OwnFlakeCase):
         self.assertEqual(self.type("imagegen check"), "checked: prod (2)\n")
         self.assertIn("give the node its `mac`", self.type("imagegen publish b --to pxe", 1))
 
+    def test_a_boot_image_needs_a_key(self):
+        self.write_node('mac: "52:54:00:00:01:01"')
+        self.assertIn("no ssh key that may log in to its boot image", self.type("imagegen publish a --to pxe", 1))
+
     def test_keys_for_a_boot_image_are_reported_until_a_node_has_a_card(self):
         self.write_fleet(network=", gateway: 10.9.0.1")
         self.write_node(f"access: {{authorized-keys: [{KEY}]}}")
@@ -77,7 +82,7 @@ class Command(OwnFlakeCase):
         self.write_fleet(", formed: false")
         self.write_node("configuration: Web 1\naccess: {port: 2200}")
         said = self.type("imagegen build a")
-        self.assertIn("it checks no disk", said)
+        self.assertRegex(said, "(?s)it checks no disk.*add --disk-encryption-keys")
         (command,) = [shlex.split(line) for line in said.splitlines() if line.startswith("    nixos-anywhere")]
         self.assertEqual(command[1:], ["--flake", f"git+file://{self.path}#Web%201", "--build-on", "local", "--ssh-port", "2200",
                                        "--target-host", "root@10.9.0.11"])
@@ -108,7 +113,7 @@ class Refusals(OwnFlakeCase):
             self.write_flake(f"services.openssh.enable = true; disko.devices.disk = {{ {disks} }};")
             return self.install()
 
-        self.assertIn(f'set `disko.devices.disk.one.device = "{DEVICE}";`', refusal('one.device = "/dev/sda";'))
+        self.assertIn(f'''change the `device` of disko's disk one to "{DEVICE}"''', refusal('one.device = "/dev/sda";'))
         for disks in (f'one.device = "{DEVICE}"; two.device = "/dev/sdb";', f'one.device = "{DEVICE}"; two.device = "{DEVICE}";',
                       f'one = {{ device = "{DEVICE}"; content.device = "/dev/sdb"; }};'):
             self.assertRegex(refusal(disks), f"wipes {DEVICE}, /dev/.*, but its profile allows {DEVICE}\n")
@@ -128,7 +133,16 @@ class Refusals(OwnFlakeCase):
         self.assertIn("only works in a fleet with `flake`", self.type("imagegen init -q; imagegen install starter --extra-files files", 2))
 
     def test_a_file_that_is_part_of_the_flake_stops_the_installation_before_nix_copies_it(self):
-        self.type("mkdir -p files/etc; echo hunter2 | tee key >files/etc/token; git add files key")
-        for options in "--extra-files files", "--disk-key /tmp/key=key":
+        self.type("mkdir -p files/etc; echo hunter2 | tee key >files/etc/token; chmod 600 files/etc/token; git add files key; cp -a files copies")
+        for options in "--extra-files files", "--disk-key /tmp/key=key", "--extra-files copies", "--disk-key /tmp/key=<(echo hunter2)":
             self.assertIn("RO070", self.install(options))
         self.type("! grep -rs hunter2 store")
+
+    def test_an_untidy_directory_is_refused_until_the_printed_commands_have_run(self):
+        self.type("(umask 077; mkdir -p files/var/lib files/.git); echo hunter2 | tee key >files/luks; echo key >files/ssh_host_rsa_key")
+        options = "--extra-files files --disk-key /tmp/key=key"
+        self.assertIn("as /.git", self.install(options))
+        self.type("rmdir files/.git")
+        for _ in range(4):
+            self.type(re.search("`(chmod [^`]*)`", self.install(options))[1])
+        self.assertIn("has no disko layout", self.install(options))

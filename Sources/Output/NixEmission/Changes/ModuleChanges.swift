@@ -96,13 +96,28 @@ struct ModuleChange {
       default: options.meaning(of: option) ?? .unclassified(option.prefix(3).joined(separator: "."))
       }
     }
-    let (formerPorts, nextPorts) = (FirewallPorts(in: former), FirewallPorts(in: next))
-    meanings += [.ports(from: formerPorts.open, to: nextPorts.open), nextPorts.widening(since: formerPorts)]
-      .compactMap(\.self)
+    meanings += portMeanings
     if former.others != next.others {
       meanings.append(.unclassified("the module's code", countingAs: .reboot))
     }
     return .all(meanings) ?? .idle("no option changes")
+  }
+
+  /// Without the firewall, the ports that it had opened are not closed.
+  private var portMeanings: [ChangeMeaning] {
+    let state = { (outline: NixOutline) in
+      outline.values[["networking", "firewall", "enable"]]?.first?.spelling
+    }
+    if former.has(["networking", "hostName"]), state(former) != state(next), state(next) != "true" {
+      let effect =
+        state(next) == nil
+        ? "leaves the firewall to the node's modules, which may open any port"
+        : "turns the firewall off, which opens all ports"
+      return [ChangeMeaning(.port, effect)]
+    }
+    let (formerPorts, nextPorts) = (FirewallPorts(in: former), FirewallPorts(in: next))
+    return [.ports(from: formerPorts.open, to: nextPorts.open), nextPorts.widening(since: formerPorts)]
+      .compactMap(\.self)
   }
 
   private var hostIDOnZFS: ChangeMeaning {

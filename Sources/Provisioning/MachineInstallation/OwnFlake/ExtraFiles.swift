@@ -23,21 +23,15 @@ struct ExtraFiles: Sendable {
   var hasNewHostKey: Bool { newKey != nil }
 
   /// Finds the host key among the operator's files, or makes one. Throws if the system could not use the files.
-  init(in directory: String?, for system: OwnConfiguration.Details) throws(Objection) {
-    self.directory = directory
-    var files: [String: FileStatus] = [:]
-    do throws(HostError) {
-      if let directory { try Self.addFiles(below: "", of: directory, to: &files) }
-    } catch {
-      throw Objection("cannot get its files: \(error.message)", "make them readable")
-    }
-    let paths = files.keys.sorted()
+  init(from passed: PassedDirectory?, for system: OwnConfiguration.Details) throws(Objection) {
+    directory = passed?.path
+    let paths = passed?.files.keys.sorted() ?? []
     try Self.checkPlaces(of: paths, in: system)
     let keys =
       system.hostKeys.filter { $0.type == "ed25519" } + system.hostKeys.filter { $0.type != "ed25519" }
     let given = keys.lazy.compactMap { key in paths.first { Self.isFile($0, of: key, in: system) } }.first
-    if let directory, let given {
-      publicHostKey = try Self.readPublicKey(at: directory + given, status: files[given])
+    if let passed, let given {
+      publicHostKey = try Self.readPublicKey(at: passed.path + given, status: passed.files[given])
       newKey = nil
     } else {
       let key = try Self.chooseNewKey(among: keys, beside: paths, in: system)
@@ -62,21 +56,6 @@ struct ExtraFiles: Sendable {
       throw HostError(operation: "copy the files (\(result.lastErrors)) to", path: copy, errno: 5)
     }
     return copy
-  }
-
-  private static func addFiles(below path: String, of root: String, to files: inout [String: FileStatus])
-    throws(HostError)
-  {
-    for entry in try HostFile.list(root + path) {
-      let child = path + "/" + entry.name
-      if entry.kind == .directory {
-        try addFiles(below: child, of: root, to: &files)
-      } else {
-        // nixos-anywhere would find an unreadable file only after the wipe.
-        if entry.kind == .file { _ = try HostReader(root + child) }
-        files[child] = try HostFile.status(root + child)
-      }
-    }
   }
 
   private static func checkPlaces(of paths: [String], in system: OwnConfiguration.Details) throws(Objection) {

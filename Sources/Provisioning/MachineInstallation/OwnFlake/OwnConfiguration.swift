@@ -33,6 +33,7 @@ struct OwnConfiguration: Sendable {
     let needsTerminal: Bool
     /// The type of the file system at each mount point.
     let mounts: [String: String]
+    let sshPorts: [Int]
     let hostKeys: [HostKey]
     /// The files without which the boot loader cannot be installed.
     let initrdHostKeys: [String]
@@ -65,6 +66,7 @@ extension OwnConfiguration.Details {
     keyFiles = json.strings(of: "keyFiles")
     needsTerminal = json["needsTerminal"] == .bool(true)
     mounts = json.list("mounts").reduce(into: [:]) { $0[$1.string("mountPoint")] = $1.string("fsType") }
+    sshPorts = json.list("sshPorts").compactMap(\.number)
     hostKeys = json.list("hostKeys").map {
       OwnConfiguration.HostKey(type: $0.string("type"), path: $0.string("path"), place: $0.string("place"))
     }

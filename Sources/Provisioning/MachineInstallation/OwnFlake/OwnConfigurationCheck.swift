@@ -51,7 +51,7 @@ struct OwnConfigurationCheck {
     let unused = listed.filter { device in !wiped.contains { $0.device == device } }
     let help =
       if unlisted.count == 1, unused.count == 1, unused[0].hasPrefix("/dev/disk/") {
-        "if that is the same disk, set `disko.devices.disk.\(terminalSafe(unlisted[0].name)).device = \"\(unused[0])\";`"
+        "if that is the same disk, change the `device` of disko's disk \(terminalSafe(unlisted[0].name)) to \"\(unused[0])\""
       } else {
         "list each of disko's devices once under `wipes`, and no other; a disk to keep belongs in neither"
       }

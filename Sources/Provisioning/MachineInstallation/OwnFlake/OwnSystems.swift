@@ -36,6 +36,12 @@ package actor OwnSystems {
       report.merge(checked.report)
       guard let system = checked.value else { continue }
       systems[node.name.value] = system
+      let port = Int(node.access.port?.value.value ?? 22)
+      if !system.details.sshPorts.contains(port), let other = system.details.sshPorts.first {
+        tell(
+          "note: the sshd of \(node.name.value) will not listen on \(port); for `deploy`, set `access.port` to \(other)"
+        )
+      }
       if system.extraFiles.hasNewHostKey, system.details.hasEncryptedSecrets {
         tell(
           "note: \(node.name.value) gets a new host key; if sops-nix or agenix decrypts with the former one, "
@@ -61,16 +67,20 @@ package actor OwnSystems {
 
   private func examine(_ node: Node) async -> Checked<OwnSystem> {
     let name = node.name.value
-    let (directory, diskKeys) = (files.directory(for: name), files.diskKeys(for: name))
-    // This comes first, because the evaluation already copies the flake.
-    if let exposed = ([directory].compactMap(\.self) + diskKeys.map(\.localPath)).first(where: flake.includes)
-    {
-      let objection = Objection(
-        "would have \(exposed) in the Nix store, because it is part of the flake",
-        "move it out of the flake's directory, and out of git")
-      return Checked(nil, Report(objection.finding(OwnFlakeRules.exposure, about: name)))
-    }
+    let diskKeys = files.diskKeys(for: name)
     do throws(Objection) {
+      let keyContents = Set(diskKeys.map(\.bytes))
+      let directory = try files.directory(for: name).map { path throws(Objection) in
+        try PassedDirectory(path, diskKeys: keyContents)
+      }
+      // This comes before the evaluation, which copies the flake.
+      if let exposed = try findExposedFile(in: directory, or: diskKeys) {
+        let objection = Objection(
+          "would have \(exposed) in the Nix store, because it is part of the flake",
+          "move it out of the flake's directory and out of git; if it was committed or evaluated, replace the key"
+        )
+        return Checked(nil, Report(objection.finding(OwnFlakeRules.exposure, about: name)))
+      }
       let evaluated = try await evaluate(node)
       guard let configuration = evaluated.value.map(OwnConfiguration.init) else {
         return Checked(nil, evaluated.report)
@@ -80,7 +90,7 @@ package actor OwnSystems {
       guard let details = configuration.details, check.objections.isEmpty else {
         return refuse(name, because: check.objections)
       }
-      let extraFiles = try ExtraFiles(in: directory, for: details)
+      let extraFiles = try ExtraFiles(from: directory, for: details)
       if let twin = systems.first(where: { $0.value.extraFiles.publicHostKey == extraFiles.publicHostKey }) {
         throw Objection(
           "would have the same host key as \(twin.key)", "give each node its own, with --extra-files NODE=DIR"
@@ -89,6 +99,19 @@ package actor OwnSystems {
       return Checked(OwnSystem(node: node, details: details, extraFiles: extraFiles, diskKeys: diskKeys))
     } catch {
       return refuse(name, because: [error])
+    }
+  }
+
+  /// Returns a part of the flake that is one of a node's files, or a copy of one of its keys.
+  private func findExposedFile(in directory: PassedDirectory?, or diskKeys: [PassedFiles.DiskKey])
+    throws(Objection) -> String?
+  {
+    let paths = [directory?.path].compactMap(\.self) + diskKeys.map(\.localPath)
+    if let path = paths.first(where: flake.includes) { return path }
+    do throws(HostError) {
+      return try flake.findFile(withContentIn: Set(diskKeys.map(\.bytes)).union(directory?.secrets ?? []))
+    } catch {
+      throw Objection("has a flake that cannot be read: \(error.message)", "make its files readable")
     }
   }
 

@@ -1,7 +1,7 @@
 public import Diagnostics
 public import Encodings
 public import FleetModel
-internal import Host
+public import Host
 internal import SecretStore
 
 extension OwnFlake {
@@ -26,6 +26,23 @@ extension OwnFlake {
       return WorkingFolder.relative(path, to: directory) != nil
     }
     return WorkingFolder.relative(path, to: root) != nil && Git(directory: root).tracks(":(literal)" + path)
+  }
+
+  /// Returns a file that Nix copies together with the flake, and that has one of these contents.
+  public func findFile(withContentIn contents: Set<[UInt8]>) throws(HostError) -> String? {
+    guard !contents.isEmpty else { return nil }
+    let root = WorkingFolder.nearest(from: directory, containing: [".git"])
+    let lister = root == nil ? ["find", ".", "-type", "f", "-printf", "%P\\0"] : ["git", "ls-files", "-z"]
+    // If the listing fails, so does the evaluation, which says why.
+    let names = try HostProgram.run(lister, directory: root ?? directory).output.split(separator: 0)
+    let sizes = Set(contents.map(\.count))
+    for path in names.map({ (root ?? directory) + "/" + String(decoding: $0, as: UTF8.self) }) {
+      guard let status = try HostFile.status(path), status.kind == .file, sizes.contains(status.size) else {
+        continue
+      }
+      if contents.contains(try HostFile.read(path, limit: status.size)) { return path }
+    }
+    return nil
   }
 
   /// Applies the function in a directory's default.nix to a node's configuration. The evaluation stays pure.

@@ -45,6 +45,7 @@ extension BuildCommand {
       "  " + NixOSAnywhereCommand.shellLine(installing: node, from: reference),
       "note: it checks no disk, and wipes whichever your flake names; "
         + "`\(imagegen: .install, node.identity)` checks them first",
+      "note: it brings no keys, so add --disk-encryption-keys for an encrypted disk, and --extra-files for a host key",
     ]
     if node.outputs.contains(.netboot) {
       let markInstalled = OfferedCommand(.bootInstalled, [node.identity, "--to", Self.suggestedPXEDirectory])
