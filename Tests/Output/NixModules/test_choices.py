@@ -55,7 +55,7 @@ class Choices(AppCase):
         self.build()
         selection = self.out / "flake/nodes/one/modules.nix"
         self.assertEqual(imports(selection), ["boot-entries", "deploy-access", "disk-checks", "disk-guard",
-                                              "first-boot-automation", "stale-links"])
+                                              "first-boot-automation", "one-way-holds", "stale-links"])
         has_unused_option = "(system [ one-services ]) ? imagegen.existingUnits"
         self.assertFalse(self.value(has_unused_option))
         self.change("echo '{ imagegen.vmTest.leaveOut = true; }' >../own.nix; echo 'nix: own.nix' >>../nodes/one.yaml")
