@@ -24,7 +24,7 @@ import Testing
       let files = try place.files("out").filter { $0.hasSuffix(".nix") }
       // Each of nine nodes has six. The three flakes have themselves and the modules that their nodes use.
       // Only a flake with payloads needs package.nix, and a debug build has no static installer to add to them.
-      let expected = try 9 * 6 + 3 + 70 + countFlakesWithPayloads(among: place.files("out"))
+      let expected = try 9 * 6 + 3 + 73 + countFlakesWithPayloads(among: place.files("out"))
       #expect(files.count { !$0.contains("/flake/services/") } == expected)
       let parsed = try nix(["--parse"] + files.map { place.out + "/" + $0 })
       #expect(parsed.status == 0, "\(parsed.errors)")

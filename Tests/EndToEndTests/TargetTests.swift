@@ -127,7 +127,8 @@ import Testing
     set-aside \
     signatures
     """,
-    "install": "NODE again allow-key at-once expires from grub installer interrupt ipxe kernel kexec mirror "
+    "install":
+      "NODE again allow-key at-once expires from grub installer interrupt ipxe kernel kexec extra-files disk-key mirror "
       + "modules pin-reported wipe without "
       + consent,
     "remove": "NODE discard-secret " + consent,

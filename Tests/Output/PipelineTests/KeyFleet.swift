@@ -279,6 +279,13 @@ struct KeyFleet {
       other: {mac: '52:54:00:00:03:02'}
       lan: {mac: '52:54:00:00:02:02', addresses: {lan: 192.168.100.21}}
     """,
+    "links.NAME.interface": """
+    mac: null
+    addresses: null
+    outputs: [units, files, extra-files, bundle]
+    links:
+      lan: {interface: eno1, addresses: {lan: 192.168.100.21}}
+    """,
     "links.NAME.bond": """
     mac: null
     addresses: null

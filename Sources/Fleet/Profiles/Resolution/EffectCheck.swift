@@ -108,7 +108,8 @@ struct EffectCheck {
     }
     return Effect.Circumstances(
       isNixOS: node.isNixOS, hasApt: target.hasApt, outputs: outputs,
-      isInstallable: target.isInstallable && node.tree.contains(NodeKeys.disk),
+      isInstallable: target.isInstallable && node.tree.contains(NodeKeys.disk)
+        && !node.linkNodes.contains { $0.node.contains(LinkKeys.interface) },
       hasNetworkFiles: node.tree[NodeKeys.networkd].value,
       hasFirstBoot: firstBoot.isEnabled.value, hasClusterHealth: firstBoot.clusterHealth.value,
       readsRole: readsRole || (fleet.contains(FleetKeys.clusterConfig) && outputs.contains(.extraFiles)))
