@@ -6,8 +6,6 @@ internal import OutputStaging
 internal import SecretStore
 
 extension FormerSecrets {
-  /// The directories of a node's output that get files of the store.
-
   /// Throws if the manifest is damaged and the new tree lacks a possible secret that the manifest no longer describes.
   ///
   /// Only the manifest tells which files the store can supply again. Without it, each may be the last copy.

@@ -85,10 +85,11 @@ package actor OwnSystems {
       guard let configuration = evaluated.value.map(OwnConfiguration.init) else {
         return Checked(nil, evaluated.report)
       }
-      let check = OwnConfigurationCheck(
-        node: node, configuration: configuration, suppliedKeyFiles: diskKeys.map(\.installerPath))
-      guard let details = configuration.details, check.objections.isEmpty else {
-        return refuse(name, because: check.objections)
+      let objections = OwnConfigurationCheck(
+        node: node, configuration: configuration, suppliedKeyFiles: diskKeys.map(\.installerPath)
+      ).objections
+      guard let details = configuration.details, objections.isEmpty else {
+        return refuse(name, because: objections)
       }
       let extraFiles = try ExtraFiles(from: directory, for: details)
       if let twin = systems.first(where: { $0.value.extraFiles.publicHostKey == extraFiles.publicHostKey }) {

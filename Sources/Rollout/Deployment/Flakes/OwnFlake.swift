@@ -145,5 +145,5 @@ public struct OwnFlake: Sendable {
   }
 
   /// The path of flake.nix as messages show it.
-  var displayPath: String { WorkingFolder().shown(directory + "/flake.nix") }
+  private var displayPath: String { WorkingFolder().shown(directory + "/flake.nix") }
 }
