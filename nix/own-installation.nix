@@ -109,7 +109,14 @@ let
         ) network.ssh.hostKeys
       )
     );
-    hasEncryptedSecrets = config.sops.secrets or { } != { } || config.age.secrets or { } != { };
+    decryptionKeys = map (path: placeOf (toString path)) (
+      lib.optionals (config.sops.secrets or { } != { }) (
+        config.sops.age.sshKeyPaths
+        ++ config.sops.gnupg.sshKeyPaths
+        ++ lib.optional (config.sops.age.keyFile != null) config.sops.age.keyFile
+      )
+      ++ lib.optionals (config.age.secrets or { } != { }) config.age.identityPaths
+    );
   };
   hasGuard = config ? imagegen.diskPlan;
 in

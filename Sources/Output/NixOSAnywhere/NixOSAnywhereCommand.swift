@@ -39,7 +39,7 @@ public struct NixOSAnywhereCommand: Sendable {
   }
 
   /// Returns the arguments that say how ssh reaches a node's machine.
-  public static func sshArguments(for node: Node) -> [String] {
+  private static func sshArguments(for node: Node) -> [String] {
     var arguments: [String] = []
     if let port = node.access.port { arguments += ["--ssh-port", "\(port.value)"] }
     if let jump = node.access.jump { arguments += ["--ssh-option", "ProxyJump=\(jump.value)"] }
@@ -50,6 +50,14 @@ public struct NixOSAnywhereCommand: Sendable {
   public static func shellLine(installing node: Node, from reference: String) -> String {
     let words = ["nixos-anywhere", "--flake", reference, "--build-on", "local"] + sshArguments(for: node)
     return words.map(shellWord).joined(separator: " ")
+  }
+
+  /// Returns the program and its arguments for some phases of installing a system that is in the Nix store.
+  public static func arguments(installing node: Node, system: String, diskoScript: String, phases: [String])
+    -> [String]
+  {
+    ["nixos-anywhere", "--store-paths", diskoScript, system, "--phases", phases.joined(separator: ",")]
+      + ["--build-on", "local"] + sshArguments(for: node)
   }
 
   /// Returns a line for a shell, with the paths below this output directory.

@@ -112,15 +112,21 @@ class Examination(own.OwnFlakeCase):
 
     def test_a_host_key_must_be_where_sshd_reads_it(self):
         self.change('imports = [ "${inputs.sops}/modules/sops" ]; sops = { validateSopsFiles = false; defaultSopsFile = ./change.nix; secrets.token = { }; };')
-        self.assertIn("gets a new host key", self.assert_accepted())
+        self.assertIn("encrypted for at DIR/etc/ssh/ssh_host_ed25519_key", self.refusal())
         self.write_key("/ssh_host_ed25519_key")
         self.assertIn("gets that key from /etc/ssh/ssh_host_ed25519_key", self.refusal("--extra-files files"))
         self.type("mkdir -p files/etc/ssh; mv files/ssh_host* files/etc/ssh; chmod 644 files/etc/ssh/*")
         self.type(re.search("`(chmod [^`]*)`", self.refusal("--extra-files files"))[1])
-        self.assertNotIn("new host key", self.assert_accepted("--extra-files files"))
+        self.assert_accepted("--extra-files files")
         self.write_fleet(", formed: false")
         self.write_node(own.DISK.replace("virtio-a", "virtio-b"), "b", 12)
         self.assertIn("b would have the same host key as a", self.refusal("b --extra-files files"))
+
+    def test_secrets_for_a_passed_age_key_allow_a_new_host_key(self):
+        self.change('imports = [ "${inputs.sops}/modules/sops" ]; sops = { validateSopsFiles = false; defaultSopsFile = ./change.nix;'
+                    'secrets.token = { }; age.keyFile = "/root/age.key"; };')
+        self.type("mkdir -p files/root; (umask 077; echo key >files/root/age.key)")
+        self.assert_accepted("--extra-files files")
 
     def test_a_root_in_memory_needs_a_place_for_the_key(self):
         self.change(IN_MEMORY)

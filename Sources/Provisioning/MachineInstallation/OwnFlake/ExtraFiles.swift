@@ -19,9 +19,6 @@ struct ExtraFiles: Sendable {
   private let directory: String?
   private let newKey: NewKey?
 
-  /// Whether the host key comes from imagegen instead of the operator.
-  var hasNewHostKey: Bool { newKey != nil }
-
   /// Finds the host key among the operator's files, or makes one. Throws if the system could not use the files.
   init(from passed: PassedDirectory?, for system: OwnConfiguration.Details) throws(Objection) {
     directory = passed?.path
@@ -35,6 +32,7 @@ struct ExtraFiles: Sendable {
       newKey = nil
     } else {
       let key = try Self.chooseNewKey(among: keys, beside: paths, in: system)
+      try Self.checkDecryption(withNewKey: key, beside: paths, in: system)
       let (bytes, publicKey) = try Self.makeKey(ofType: key.type)
       publicHostKey = publicKey
       newKey = NewKey(path: key.place, bytes: bytes)
@@ -111,13 +109,24 @@ struct ExtraFiles: Sendable {
     return key
   }
 
+  /// Nobody can have encrypted a secret for a key that does not exist yet.
+  private static func checkDecryption(
+    withNewKey key: OwnConfiguration.HostKey, beside paths: [String], in system: OwnConfiguration.Details
+  ) throws(Objection) {
+    guard system.decryptionKeys.contains(key.place), !system.decryptionKeys.contains(where: paths.contains)
+    else { return }
+    throw Objection(
+      "could not read its secrets with a new host key, because sops-nix or agenix decrypts them with that key",
+      "put the key that they are encrypted for at DIR\(key.place), and add --extra-files DIR")
+  }
+
+  /// sshd refuses a key that others can read, and ssh-keygen does the same.
   private static func readPublicKey(at path: String, status: FileStatus?) throws(Objection) -> String {
-    guard let status, status.kind == .file, status.mode & 0o077 == 0 else {
-      throw Objection(
-        "would not accept the host key \(path), which is a link or which others can read",
-        "put the key itself there, and run `chmod 600 \(shellWord(path))`")
+    guard status?.kind == .file else {
+      throw Objection("would get a link in place of the host key \(path)", "put the key itself there")
     }
-    return try runKeygen(["-y", "-P", "", "-f", path], help: "give it a private key without a passphrase")
+    return try runKeygen(
+      ["-y", "-P", "", "-f", path], help: "give it a private key without a passphrase, with mode 600")
   }
 
   private static func makeKey(ofType type: String) throws(Objection) -> (bytes: [UInt8], publicKey: String) {

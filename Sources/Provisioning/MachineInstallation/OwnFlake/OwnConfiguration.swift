@@ -37,8 +37,8 @@ struct OwnConfiguration: Sendable {
     let hostKeys: [HostKey]
     /// The files without which the boot loader cannot be installed.
     let initrdHostKeys: [String]
-    /// Whether sops-nix or agenix decrypts secrets on the node.
-    let hasEncryptedSecrets: Bool
+    /// The places of the keys with which sops-nix or agenix decrypts secrets on the node.
+    let decryptionKeys: [String]
   }
 
   /// The devices that disko wipes, with disko's names for them.
@@ -48,30 +48,49 @@ struct OwnConfiguration: Sendable {
   let hasGuard: Bool
   let details: Details?
 
-  init(_ json: JSONValue) {
-    wipedDisks = json.list("wiped").map { ($0.string("name"), $0.string("device")) }
-    hasSSHD = json["hasSSHD"] == .bool(true)
-    hasGuard = json["hasGuard"] == .bool(true)
-    details = json["details"].flatMap { $0.members == nil ? nil : Details($0) }
+  init(_ json: JSONValue) throws(MissingJSONMember) {
+    wipedDisks = try json.requiredList("wiped") { disk throws(MissingJSONMember) in
+      (try disk.required("name", \.text), try disk.required("device", \.text))
+    }
+    hasSSHD = try json.required("hasSSHD", \.boolean)
+    hasGuard = try json.required("hasGuard", \.boolean)
+    let details = try json.required("details", \.self)
+    self.details = details == .null ? nil : try Details(details)
+  }
+}
+
+extension OwnConfiguration.Output {
+  fileprivate init(_ json: JSONValue) throws(MissingJSONMember) {
+    path = try json.required("path", \.text)
+    derivation = try json.required("derivation", \.text)
+  }
+}
+
+extension OwnConfiguration.HostKey {
+  fileprivate init(_ json: JSONValue) throws(MissingJSONMember) {
+    type = try json.required("type", \.text)
+    path = try json.required("path", \.text)
+    place = try json.required("place", \.text)
   }
 }
 
 extension OwnConfiguration.Details {
-  fileprivate init(_ json: JSONValue) {
-    system = json.output("system")
-    diskoScript = json.output("diskoScript")
-    platform = json.string("platform")
-    firmware = json.strings(of: "firmware")
-    problems = json.strings(of: "problems")
-    keyFiles = json.strings(of: "keyFiles")
-    needsTerminal = json["needsTerminal"] == .bool(true)
-    mounts = json.list("mounts").reduce(into: [:]) { $0[$1.string("mountPoint")] = $1.string("fsType") }
-    sshPorts = json.list("sshPorts").compactMap(\.number)
-    hostKeys = json.list("hostKeys").map {
-      OwnConfiguration.HostKey(type: $0.string("type"), path: $0.string("path"), place: $0.string("place"))
+  fileprivate init(_ json: JSONValue) throws(MissingJSONMember) {
+    system = try OwnConfiguration.Output(json.required("system", \.self))
+    diskoScript = try OwnConfiguration.Output(json.required("diskoScript", \.self))
+    platform = try json.required("platform", \.text)
+    firmware = try json.required("firmware", \.texts)
+    problems = try json.required("problems", \.texts)
+    keyFiles = try json.required("keyFiles", \.texts)
+    needsTerminal = try json.required("needsTerminal", \.boolean)
+    let types = try json.requiredList("mounts") { mount throws(MissingJSONMember) in
+      (try mount.required("mountPoint", \.text), try mount.required("fsType", \.text))
     }
-    initrdHostKeys = json.strings(of: "initrdHostKeys")
-    hasEncryptedSecrets = json["hasEncryptedSecrets"] == .bool(true)
+    mounts = Dictionary(types) { _, last in last }
+    sshPorts = try json.required("sshPorts") { $0.elements(\.number) }
+    hostKeys = try json.requiredList("hostKeys", OwnConfiguration.HostKey.init)
+    initrdHostKeys = try json.required("initrdHostKeys", \.texts)
+    decryptionKeys = try json.required("decryptionKeys", \.texts)
   }
 
   /// Returns the mount point of the file system that holds a path.
@@ -81,15 +100,4 @@ extension OwnConfiguration.Details {
 
   /// Returns whether a file that the installation writes is gone at the first boot.
   func isInMemory(_ path: String) -> Bool { ["ramfs", "tmpfs"].contains(mounts[mountPoint(of: path)]) }
-}
-
-extension JSONValue {
-  fileprivate func string(_ key: String) -> String { self[key]?.text ?? "" }
-  fileprivate func list(_ key: String) -> [JSONValue] { self[key]?.elements ?? [] }
-  fileprivate func strings(of key: String) -> [String] { list(key).compactMap(\.text) }
-
-  fileprivate func output(_ key: String) -> OwnConfiguration.Output {
-    OwnConfiguration.Output(
-      path: self[key]?.string("path") ?? "", derivation: self[key]?.string("derivation") ?? "")
-  }
 }

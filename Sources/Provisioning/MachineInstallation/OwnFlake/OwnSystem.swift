@@ -13,10 +13,8 @@ struct OwnSystem: Sendable {
   ///
   /// It names the evaluated store paths, so a change to the flake after the checks has no effect.
   func arguments(phases: [String]) -> [String] {
-    [
-      "nixos-anywhere", "--store-paths", details.diskoScript.path, details.system.path, "--phases",
-      phases.joined(separator: ","), "--build-on", "local",
-    ] + NixOSAnywhereCommand.sshArguments(for: node)
+    NixOSAnywhereCommand.arguments(
+      installing: node, system: details.system.path, diskoScript: details.diskoScript.path, phases: phases)
   }
 
   /// Returns a command with the arguments for the files. The command removes their private copies when it ends.

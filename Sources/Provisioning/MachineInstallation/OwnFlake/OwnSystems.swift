@@ -42,11 +42,6 @@ package actor OwnSystems {
           "note: the sshd of \(node.name.value) will not listen on \(port); for `deploy`, set `access.port` to \(other)"
         )
       }
-      if system.extraFiles.hasNewHostKey, system.details.hasEncryptedSecrets {
-        tell(
-          "note: \(node.name.value) gets a new host key; if sops-nix or agenix decrypts with the former one, "
-            + "pass that with --extra-files")
-      }
     }
     return report
   }
@@ -82,9 +77,8 @@ package actor OwnSystems {
         return Checked(nil, Report(objection.finding(OwnFlakeRules.exposure, about: name)))
       }
       let evaluated = try await evaluate(node)
-      guard let configuration = evaluated.value.map(OwnConfiguration.init) else {
-        return Checked(nil, evaluated.report)
-      }
+      guard let answer = evaluated.value else { return Checked(nil, evaluated.report) }
+      let configuration = try readConfiguration(from: answer)
       let objections = OwnConfigurationCheck(
         node: node, configuration: configuration, suppliedKeyFiles: diskKeys.map(\.installerPath)
       ).objections
@@ -100,6 +94,14 @@ package actor OwnSystems {
       return Checked(OwnSystem(node: node, details: details, extraFiles: extraFiles, diskKeys: diskKeys))
     } catch {
       return refuse(name, because: [error])
+    }
+  }
+
+  private func readConfiguration(from answer: JSONValue) throws(Objection) -> OwnConfiguration {
+    do throws(MissingJSONMember) { return try OwnConfiguration(answer) } catch {
+      throw Objection(
+        "has a configuration for which Nix gives no usable `\(error.key)`",
+        "check that the flake uses the modules of nixpkgs and disko unchanged")
     }
   }
 

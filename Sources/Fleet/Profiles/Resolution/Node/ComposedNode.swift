@@ -207,12 +207,12 @@ struct ComposedNode: Sendable {
   var linkNodes: [(name: Sourced<Name>, node: YAMLNode)] {
     if tree.contains(NodeKeys.links) { return tree.namedEntries(in: NodeKeys.links) }
     let card = tree[written: NodeKeys.mac] ?? tree[written: NodeKeys.interface]
-    guard let mac = card ?? tree[NodeKeys.addresses] else { return [] }
+    guard let firstKey = card ?? tree[NodeKeys.addresses] else { return [] }
     let network = tree.namedEntries(in: NodeKeys.addresses).first?.name
-    guard let name = network ?? Name("lan").map({ Sourced($0, mac.origin) }) else { return [] }
+    guard let name = network ?? Name("lan").map({ Sourced($0, firstKey.origin) }) else { return [] }
     let keys = [NodeKeys.mac.name, NodeKeys.interface.name, NodeKeys.addresses.name]
     let entries = tree.entries.filter { keys.contains($0.key) }
-    return [(name, YAMLNode(content: .mapping(entries), span: mac.span))]
+    return [(name, YAMLNode(content: .mapping(entries), span: firstKey.span))]
   }
 
   /// The mappings that may have `addresses`: the links, and beside `links` the node itself.
