@@ -186,6 +186,7 @@ let package = Package(
         "ProgramSources", "SystemdUnits", "YAMLSources",
       ],
       resources: true),
+    module("Fleet/NodeDescriptions", ["Artifacts", "Bundles", "Digests", "Encodings", "FleetModel"]),
     module("Fleet/FleetRules", ["Diagnostics", "FleetModel"]),
     module("Fleet/BringUp", ["Diagnostics", "FleetModel"]),
     module("Fleet/Age", ["CAge", "Encodings"]),
@@ -215,7 +216,7 @@ let package = Package(
       "Units/NodeUnits",
       [
         "Artifacts", "Bundles", "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel",
-        "Hardening", "SystemdUnits",
+        "Hardening", "NodeDescriptions", "SystemdUnits",
       ],
       resources: true),
     module("Units/SandboxAdvice", ["Diagnostics", "FleetModel", "Hardening", "NodeUnits", "SystemdUnits"]),
@@ -230,7 +231,10 @@ let package = Package(
       resources: true),
     module(
       "Output/NetbootEmission",
-      ["Archives", "Artifacts", "Diagnostics", "Digests", "DiskGuard", "Encodings", "FleetModel"],
+      [
+        "Archives", "Artifacts", "Diagnostics", "Digests", "DiskGuard", "Encodings", "FleetModel",
+        "NodeDescriptions",
+      ],
       resources: true),
     module(
       "Output/BootImages",
@@ -242,16 +246,15 @@ let package = Package(
       "Output/NodeFiles",
       [
         "Artifacts", "BundleEmission", "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel",
-        "NodeUnits",
-        "SecretStore",
-        "SystemdUnits",
+        "NodeDescriptions", "NodeUnits", "SecretStore", "SystemdUnits",
       ]),
     module("Output/NixOSAnywhere", ["Diagnostics", "DiskPlanning", "Encodings", "FleetModel"]),
     module(
       "Output/NixEmission",
       [
-        "Artifacts", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning", "Encodings", "FleetModel",
-        "NixOSAnywhere", "NixReading", "NodeUnits", "ScriptProbes", "SecretStore", "SystemdUnits",
+        "Artifacts", "Bundles", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning", "Encodings",
+        "FleetModel", "NixOSAnywhere", "NixReading", "NodeDescriptions", "NodeUnits", "ScriptProbes",
+        "SecretStore", "SystemdUnits",
       ], resources: true),
     module(
       "Output/BundleEmission",
@@ -260,14 +263,19 @@ let package = Package(
       "Output/Pictures",
       ["BootSimulation", "Diagnostics", "DiskPlanning", "FleetModel", "SystemdUnits", "UnitGraphs"]),
     module(
-      "Output/Reports", ["Artifacts", "Diagnostics", "Encodings", "FleetModel", "NixOSAnywhere", "NodeUnits"]),
+      "Output/Reports",
+      [
+        "Artifacts", "Diagnostics", "Encodings", "FleetModel", "NixOSAnywhere", "NodeDescriptions",
+        "NodeUnits",
+      ]),
     module(
       "Output/Pipeline",
       [
-        "Artifacts", "BootSimulation", "BringUp", "BundleEmission", "CompanionLint", "DebianInstallation",
+        "Artifacts", "BootSimulation", "BringUp", "BundleEmission", "Bundles", "CompanionLint",
+        "DebianInstallation",
         "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel", "FleetRules", "Hardening",
-        "Host", "NetbootEmission", "NixEmission", "NodeFiles", "NodeUnits", "Pictures", "Profiles",
-        "ProgramSources", "Reports", "SandboxAdvice", "SystemdUnits", "UnitGraphs", "UnitLint",
+        "Host", "NetbootEmission", "NixEmission", "NodeDescriptions", "NodeFiles", "NodeUnits", "Pictures",
+        "Profiles", "ProgramSources", "Reports", "SandboxAdvice", "SystemdUnits", "UnitGraphs", "UnitLint",
       ]),
     module(
       "Output/OutputStaging",
@@ -277,8 +285,8 @@ let package = Package(
       [
         "Artifacts", "BootImages", "BundleEmission", "Bundles", "DiagnosticRendering", "Diagnostics",
         "Digests", "Encodings", "FleetModel", "Host", "NetbootEmission", "NixEmission", "NixOSAnywhere",
-        "NodeFiles", "NodeUnits", "OutputStaging", "Pipeline", "Profiles", "ProgramSources",
-        "SecretGeneration", "SecretKeeping", "SecretStore",
+        "NodeDescriptions", "OutputStaging", "Pipeline", "Profiles", "ProgramSources", "SecretGeneration",
+        "SecretKeeping", "SecretStore",
       ], resources: true),
     module("Output/ScriptProbes", ["Encodings", "FleetModel"], resources: true),
 
@@ -326,8 +334,9 @@ let package = Package(
     module(
       "Rollout/Deployment",
       [
+        "Artifacts",
         "BringUp", "BundleEmission", "Bundles", "Diagnostics", "Digests", "Encodings", "FleetAccess",
-        "FleetModel", "Host", "NodeConnections", "NodeFiles", "NodeUnits", "Pipeline",
+        "FleetModel", "Host", "NodeConnections", "NodeDescriptions", "NodeFiles", "NodeUnits", "Pipeline",
         "Profiles", "RolloutPlanning", "SandboxAdvice", "SecretGeneration", "SecretStore", "SystemdUnits",
       ]),
 
@@ -424,7 +433,8 @@ let package = Package(
     module(
       "Tool/LanguageServer",
       [
-        "AllRules", "Building", "DiagnosticRendering", "Diagnostics", "Encodings", "Host", "Pipeline",
+        "AllRules", "Building", "DiagnosticRendering", "Diagnostics", "Encodings", "FleetModel", "Host",
+        "Pipeline",
         "Profiles", "ProgramSources", "SecretStore", "SystemdUnits", "UnitInspection", "UnitLint",
       ]),
     module(
@@ -465,6 +475,7 @@ let package = Package(
         "Diagnostics", "Encodings", "FleetModel", "Host", "Repository", "Requirements", "SeededRandom",
         "YAMLSources",
       ]),
+    tests(of: "Fleet/NodeDescriptions", ["Artifacts", "FleetModel", "SeededRandom"]),
     tests(of: "Fleet/ProgramSources", ["FleetModel"]),
     tests(of: "Fleet/BringUp", ["Diagnostics", "FleetModel", "SeededRandom"]),
     tests(of: "Fleet/SecretStore", ["FleetModel", "Host", "Requirements"]),
@@ -521,8 +532,8 @@ let package = Package(
     tests(
       of: "Output/NixEmission",
       [
-        "Artifacts", "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel", "Host", "NodeUnits",
-        "Repository", "Requirements", "SeededRandom", "SystemdUnits",
+        "Artifacts", "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel", "Host",
+        "NodeDescriptions", "NodeUnits", "Repository", "Requirements", "SeededRandom", "SystemdUnits",
       ]),
     tests(
       of: "Output/BundleEmission",
@@ -542,8 +553,9 @@ let package = Package(
       of: "Output/Pipeline",
       [
         "Archives", "Artifacts", "BootSimulation", "DebianInstallation", "Diagnostics", "Digests",
-        "DiskPlanning", "FleetModel", "Hardening", "Host", "NetbootEmission", "NixEmission", "NodeUnits",
-        "Profiles", "Repository", "Requirements", "SystemdUnits", "UnitGraphs", "UnitLint",
+        "DiskPlanning", "FleetModel", "Hardening", "Host", "NetbootEmission", "NixEmission",
+        "NodeDescriptions", "NodeUnits", "Profiles", "Repository", "Requirements", "SystemdUnits",
+        "UnitGraphs", "UnitLint",
       ]),
     tests(
       of: "Output/OutputStaging",

@@ -71,6 +71,7 @@ nav:
       - apps/backups.md
   - Operating:
       - operating/deploy.md
+      - operating/diff-and-review.md
       - operating/secrets.md
       - operating/access.md
       - operating/clusters.md

@@ -1,13 +1,12 @@
-import Host
 import Encodings
+import Host
 import Testing
 
 /// What a build writes, part by part.
 @Suite struct ContractTests {
   private static let nixOS = [
-    "SHA256SUMS", "bundle", "extra-files", "files", "install.json", "manifest.json", "netboot", "report",
-    "units",
-    "vm",
+    "SHA256SUMS", "bundle", "description.json", "extra-files", "files", "install.json", "manifest.json",
+    "netboot", "report", "units", "vm",
   ]
 
   /// What a fleet of NixOS nodes has beside their directories.
@@ -28,7 +27,7 @@ import Testing
         #expect(
           modules == [
             "configuration.nix", "disko.nix", "first-boot.json", "hardware.nix", "modules.nix", "network.nix",
-            "services.nix", "test.json",
+            "release.json", "services.nix", "test.json",
           ])
         #expect(try place.names("out/plasmacloud/\(node)/bundle") == [node + "-0.1.0.tar"])
         let mac = "mac-52-54-00-00-01-\(node.suffix(2)).ipxe"
@@ -48,7 +47,10 @@ import Testing
       for node in ["datardos", "homer", "magnus"] {
         let parts = try place.names("out/unibus/" + node)
         #expect(
-          parts == ["SHA256SUMS", "bundle", "extra-files", "files", "manifest.json", "report", "units"])
+          parts == [
+            "SHA256SUMS", "bundle", "description.json", "extra-files", "files", "manifest.json", "report",
+            "units",
+          ])
         // Their disks are not ours.
         #expect(
           try place.names("out/unibus/\(node)/report") == [

@@ -1,5 +1,5 @@
-import Host
 import Encodings
+import Host
 import Requirements
 import Testing
 
@@ -87,34 +87,24 @@ import Testing
         ("flake.nix", "nixos-25.11", "nixos-25.05", "reboot"),
         ("flake.lock", "narHash", "oldHash", "reboot"),
         ("fleet.json", "node01.plasma.local", "other.plasma.local", "content"),
-        ("nodes/node01/hardware.nix", "\"virtio_blk\"", "\"virtio_old\"", "reboot"),
-        ("nodes/node01/hardware.nix", "bytes = 107374182400", "bytes = 1", "content"),
-        ("nodes/node01/configuration.nix", "configurationLimit = ", "configurationLimit = 9", "content"),
-        ("nodes/node01/network.nix", "hostName = \"node01\"", "hostName = \"old\"", "reboot"),
-        ("nodes/node01/network.nix", "gateway = [", "dns = [", "port"),
-        ("nodes/node01/disko.nix", "imageSize = \"100G\"", "imageSize = \"90G\"", "content"),
-        ("nodes/node01/disko.nix", "\"umask=0077\"", "\"umask=0022\"", "reboot"),
-        ("nodes/node01/disko.nix", "size = \"80G\"", "size = \"70G\"", "wipe"),
+        // The descriptions do not explain an edit of a node's generated modules.
+        ("nodes/node01/hardware.nix", "\"virtio_blk\"", "\"virtio_old\"", "restart"),
+        ("nodes/node01/configuration.nix", "configurationLimit = ", "configurationLimit = 9", "restart"),
+        ("nodes/node01/network.nix", "gateway = [", "dns = [", "restart"),
+        ("nodes/node01/disko.nix", "size = \"80G\"", "size = \"70G\"", "restart"),
         ("nodes/node01/services.nix", "name = \"node01\"", "name = \"other\"", "restart"),
       ]
-      // A run for all files together, one for each change that a file has.
-      var waiting = cases
-      while !waiting.isEmpty {
-        var former: [String: String] = [:]
-        var wanted: [String: String] = [:]
-        for (file, old, new, kind) in waiting where wanted["flake/" + file] == nil {
-          let path = "out/plasmacloud/flake/" + file
-          former[path] = try place.text(path)
-          try place.edit(path, old, new)
-          wanted["flake/" + file] = kind
-        }
-        let outcome = try place.require("diff", "node01", "--format", "json")
-        #expect(try changes(outcome, "plasmacloud/node01") == wanted)
-        for (path, text) in former {
-          try HostFile.write(Array(text.utf8), to: place.folder + "/" + path, mode: 0o644)
-        }
-        var seen: Set<String> = []
-        waiting.removeAll { seen.insert($0.file).inserted }
+      var former: [String: String] = [:]
+      for (file, old, new, _) in cases {
+        let path = "out/plasmacloud/flake/" + file
+        former[path] = try place.text(path)
+        try place.edit(path, old, new)
+      }
+      let outcome = try place.require("diff", "node01", "--format", "json")
+      let wanted = Dictionary(uniqueKeysWithValues: cases.map { ("flake/" + $0.file, $0.kind) })
+      #expect(try changes(outcome, "plasmacloud/node01") == wanted)
+      for (path, text) in former {
+        try HostFile.write(Array(text.utf8), to: place.folder + "/" + path, mode: 0o644)
       }
       try HostFile.removeTree(place.out + "/plasmacloud/flake/modules/disk-guard.nix")
       let gone = try place.require("diff", "node01", "--format", "json")

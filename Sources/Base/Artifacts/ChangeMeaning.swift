@@ -18,10 +18,10 @@ public enum ChangeClass: String, CaseIterable, Comparable, Sendable {
   }
 }
 
-/// What the change of a file means for the node. The module that emits the file decides it.
+/// What a change means for the node. The module that emits the changed part decides it.
 ///
 /// Every value says something: a change that an emitter forgot cannot pass for one without effect.
-public struct ChangeMeaning: Sendable {
+public struct ChangeMeaning: Equatable, Sendable {
   /// Units that run before and after, and are interrupted.
   public private(set) var restarts: Set<String> = []
   /// Units that read their files again and keep running.
@@ -36,17 +36,20 @@ public struct ChangeMeaning: Sendable {
   public private(set) var closes: Set<String> = []
   /// Ports that the firewall no longer closes, and where a program may still listen.
   public private(set) var unprotected: Set<String> = []
-  private var sentences: [Part] = []
+  /// What happens besides the lists of units and ports.
+  public private(set) var remarks: [Remark] = []
 
-  private struct Part {
-    let kind: ChangeClass
-    let words: String
-    var isIdle = false
+  /// Something that happens, in words.
+  public struct Remark: Equatable, Sendable {
+    public let kind: ChangeClass
+    public let words: String
+    /// Whether the node does not notice it.
+    public fileprivate(set) var isIdle: Bool = false
   }
 
   /// - Parameter words: What happens, as a clause without a subject: `reconfigures the firewall`.
   public init(_ kind: ChangeClass, _ words: String) {
-    sentences = [Part(kind: kind, words: words)]
+    remarks = [Remark(kind: kind, words: words)]
   }
 
   private init() {}
@@ -54,7 +57,7 @@ public struct ChangeMeaning: Sendable {
   /// A file has other bytes, and the node does not notice.
   public static func idle(_ words: String) -> ChangeMeaning {
     var meaning = ChangeMeaning()
-    meaning.sentences = [Part(kind: .content, words: words, isIdle: true)]
+    meaning.remarks = [Remark(kind: .content, words: words, isIdle: true)]
     return meaning
   }
 
@@ -70,7 +73,7 @@ public struct ChangeMeaning: Sendable {
 
   /// What happens in one class besides the lists of units and ports, without what the node does not notice.
   public func remarks(of kind: ChangeClass) -> [String] {
-    sentences.filter { $0.kind == kind && !$0.isIdle }.map(\.words)
+    remarks.filter { $0.kind == kind && !$0.isIdle }.map(\.words)
   }
 
   /// Units that start, stop, restart and reload; `nil` for none at all.
@@ -85,13 +88,18 @@ public struct ChangeMeaning: Sendable {
     return meaning.parts.isEmpty ? nil : meaning
   }
 
-  /// Ports that differ between two sets; `nil` for none.
-  public static func ports(from former: PortSet, to next: PortSet, unprotected: PortSet = PortSet())
-    -> ChangeMeaning?
-  {
+  /// Returns the same with a unit that reloads.
+  public func reloading(_ unit: String) -> ChangeMeaning {
+    var meaning = self
+    meaning.reloads.insert(unit)
+    return meaning
+  }
+
+  /// Ports that open, close and lose their rule; `nil` for none.
+  public static func ports(opens: PortSet, closes: PortSet, unprotected: PortSet) -> ChangeMeaning? {
     var meaning = ChangeMeaning()
-    meaning.opens = Set(next.subtracting(former).names)
-    meaning.closes = Set(former.subtracting(next).subtracting(unprotected).names)
+    meaning.opens = Set(opens.names)
+    meaning.closes = Set(closes.names)
     meaning.unprotected = Set(unprotected.names)
     return meaning.parts.isEmpty ? nil : meaning
   }
@@ -105,7 +113,7 @@ public struct ChangeMeaning: Sendable {
   public static func all(_ meanings: some Sequence<ChangeMeaning>) -> ChangeMeaning? {
     var meanings = meanings.makeIterator()
     guard var whole = meanings.next() else { return nil }
-    var seen = Set(whole.sentences.map(\.words))
+    var seen = Set(whole.remarks.map(\.words))
     while let next = meanings.next() {
       whole.restarts.formUnion(next.restarts)
       whole.reloads.formUnion(next.reloads)
@@ -114,10 +122,13 @@ public struct ChangeMeaning: Sendable {
       whole.opens.formUnion(next.opens)
       whole.closes.formUnion(next.closes)
       whole.unprotected.formUnion(next.unprotected)
-      whole.sentences += next.sentences.filter { seen.insert($0.words).inserted }
+      whole.remarks += next.remarks.filter { seen.insert($0.words).inserted }
     }
     return whole
   }
+
+  /// Whether the node notices nothing of it.
+  public var isIdle: Bool { parts.allSatisfy(\.isIdle) }
 
   /// The heaviest of all that it means.
   public var kind: ChangeClass { parts.map(\.kind).max() ?? .content }
@@ -129,15 +140,15 @@ public struct ChangeMeaning: Sendable {
     return kinds.flatMap { kind in parts.filter { $0.kind == kind } }.map(\.words).joined(separator: "; ")
   }
 
-  private var parts: [Part] {
+  private var parts: [Remark] {
     let lists: [(ChangeClass, String, Set<String>)] = [
       (.port, "opens", opens), (.port, "closes", closes), (.port, "stops protecting", unprotected),
       (.restart, "restarts", restarts),
       (.restart, "starts", starts), (.restart, "stops", stops), (.reload, "reloads", reloads),
     ]
-    return sentences
+    return remarks
       + lists.filter { !$0.2.isEmpty }.map { kind, verb, names in
-        Part(kind: kind, words: "\(verb) \(names.sorted().joined(separator: ", "))")
+        Remark(kind: kind, words: "\(verb) \(names.sorted().joined(separator: ", "))")
       }
   }
 }

@@ -25,15 +25,6 @@ public struct FileChange {
   public func path(below directory: String) -> String? {
     path.hasPrefix(directory + "/") ? String(path.dropFirst(directory.utf8.count + 1)) : nil
   }
-
-  /// Its text on both sides, empty where it does not exist; `nil` where it is too large to compare.
-  public var texts: (former: String, next: String)? {
-    let sides = (
-      kind == .added ? [] : former.bytes(of: path), kind == .removed ? [] : next.bytes(of: path)
-    )
-    guard let old = sides.0, let new = sides.1 else { return nil }
-    return (String(decoding: old, as: UTF8.self), String(decoding: new, as: UTF8.self))
-  }
 }
 
 /// The files on one side of a comparison, for changes whose meaning depends on what is in them.

@@ -27,15 +27,6 @@ public struct PortSet: Sendable {
     fileprivate func overlaps(_ other: Member) -> Bool {
       transport == other.transport && numbers.overlaps(other.numbers)
     }
-
-    fileprivate func subtracting(_ other: Member) -> [Member] {
-      guard overlaps(other) else { return [self] }
-      let remainders = [
-        (numbers.lowerBound, other.numbers.lowerBound - 1),
-        (other.numbers.upperBound + 1, numbers.upperBound),
-      ]
-      return remainders.filter { $0.0 <= $0.1 }.map { Member(transport: transport, numbers: $0.0...$0.1) }
-    }
   }
 
   /// The members in order. Those that overlap are merged, and those that only adjoin are not.
@@ -60,11 +51,24 @@ public struct PortSet: Sendable {
   /// The members as in `tcp 80`.
   public var names: [String] { members.map { "\($0.transport) \($0.text)" } }
 
-  public func union(_ other: PortSet) -> PortSet { PortSet(members + other.members) }
-
+  /// Returns the ports that the other set lacks. Both sets are in order, so one pass through them is enough.
   public func subtracting(_ other: PortSet) -> PortSet {
-    PortSet(other.members.reduce(members) { rest, port in rest.flatMap { $0.subtracting(port) } })
+    var result = PortSet()
+    var holes = other.members[...]
+    for member in members {
+      var start = member.numbers.lowerBound
+      holes = holes.drop { ($0.transport, $0.numbers.upperBound) < (member.transport, start) }
+      for hole in holes.prefix(while: member.overlaps) {
+        if start < hole.numbers.lowerBound {
+          result.members.append(
+            Member(transport: member.transport, numbers: start...(hole.numbers.lowerBound - 1)))
+        }
+        start = hole.numbers.upperBound + 1
+      }
+      if start <= member.numbers.upperBound {
+        result.members.append(Member(transport: member.transport, numbers: start...member.numbers.upperBound))
+      }
+    }
+    return result
   }
-
-  public func intersection(_ other: PortSet) -> PortSet { subtracting(subtracting(other)) }
 }

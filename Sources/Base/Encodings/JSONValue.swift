@@ -34,7 +34,7 @@ public enum JSONValue: Hashable, Sendable {
   }
 
   /// An array of strings.
-  public static func strings(_ texts: some Sequence<String>) -> JSONValue {
+  @inlinable public static func strings(_ texts: some Sequence<String>) -> JSONValue {
     .array(texts.map(JSONValue.string))
   }
 

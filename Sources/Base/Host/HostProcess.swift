@@ -45,7 +45,8 @@ public enum HostStream: Int32, Sendable {
   /// Whether standard input has bytes or has ended, so that reading does not wait.
   public static var isInputReady: Bool { isInputReady(within: 0) }
 
-  private static func isInputReady(within milliseconds: Int32) -> Bool {
+  /// Returns the same after waiting up to this long for input. A negative time has no end.
+  public static func isInputReady(within milliseconds: Int32) -> Bool {
     let input: [Int32] = [0]
     var ready: UInt64 = 0
     return unsafe linux_wait_readable(input, 1, milliseconds, &ready) < 0 || ready != 0

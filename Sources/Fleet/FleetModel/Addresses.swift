@@ -84,6 +84,11 @@ public struct AddressBlock: Hashable, Sendable, CustomStringConvertible {
   /// The block of one address.
   public init(only address: IPAddress) { (base, prefix) = (address, address.width) }
 
+  /// Makes the block of this length that has an address.
+  init(containing address: IPAddress, prefix: Int) {
+    (base, self.prefix) = (address.masked(to: prefix), prefix)
+  }
+
   /// Whether an address lies in the block.
   public func contains(_ address: IPAddress) -> Bool {
     address.width == base.width && address.masked(to: prefix) == base

@@ -8,22 +8,22 @@ public enum ClosedPorts {
 
   /// Those ports of a release that such a rule closes.
   public static func all(of manifest: BundleManifest, rules: [UInt8]) -> [BundleManifest.Port] {
-    let lines: [[String]] = rules.split(separator: 10).map { line in
-      line.split { $0 == 32 || $0 == 44 }.map { String(decoding: $0, as: UTF8.self) }
+    var closed: [String: [ClosedRange<Int>]] = [:]
+    for line in rules.split(separator: 10) {
+      let words = line.split { $0 == 32 || $0 == 44 }.map { String(decoding: $0, as: UTF8.self) }
+      if words.last == "drop" { closed[words[0], default: []] += words.compactMap { numbers(in: $0) } }
     }
     return manifest.ports.filter { port in
-      lines.contains { words in
-        words.first == port.transport && words.last == "drop"
-          && words.contains { element($0, covers: port.number) }
-      }
+      closed[port.transport]?.contains { $0.contains(port.number) } == true
     }
   }
 
-  /// Returns whether a word of a rule is this number, or a range that contains it.
-  private static func element(_ word: String, covers number: Int) -> Bool {
+  /// Returns the number or the range that a word of a rule is, or `nil` for any other word.
+  private static func numbers(in word: String) -> ClosedRange<Int>? {
     let bounds = word.utf8.split(separator: UInt8(ascii: "-")).compactMap {
       Int(String(decoding: $0, as: UTF8.self))
     }
-    return bounds.contains { $0 <= number } && bounds.contains { $0 >= number }
+    guard let first = bounds.min(), let last = bounds.max() else { return nil }
+    return first...last
   }
 }

@@ -41,6 +41,8 @@ public struct ReleasePlan: Hashable, Sendable {
   /// Keys that gain and lose access, each as `USER: FINGERPRINT COMMENT`.
   public var granted: [String] = []
   public var revoked: [String] = []
+  /// Keys that a rollback takes out of the release, and that their users' own `authorized_keys` still admit.
+  public var stayingLogins: [String] = []
   /// Changes of the profile that `keep` holds back.
   public var heldLines: [KeptLines.Held] = []
   /// Names of the `RestorableData` that the node does not have.
@@ -63,6 +65,7 @@ public struct ReleasePlan: Hashable, Sendable {
       "overriddenSettings": .strings(ifAny: overriddenSettings),
       "removedPackages": .strings(ifAny: removedPackages), "aptObstacle": aptObstacle.map { .string($0) },
       "granted": .strings(ifAny: granted), "revoked": .strings(ifAny: revoked),
+      "stayingLogins": .strings(ifAny: stayingLogins),
       "containerHosts": .strings(ifAny: containerHosts),
       "lackingData": .strings(ifAny: lackingData), "bypassedTasks": .strings(ifAny: bypassedTasks),
       "heldLines": heldLines.isEmpty ? nil : .array(heldLines.map { $0.json }),
@@ -84,6 +87,7 @@ public struct ReleasePlan: Hashable, Sendable {
     (removedPackages, aptObstacle) = (json.texts("removedPackages"), json["aptObstacle"]?.text)
     (granted, revoked) = (json.texts("granted"), json.texts("revoked"))
     heldLines = (json["heldLines"]?.elements ?? []).map { KeptLines.Held($0) }
+    stayingLogins = json.texts("stayingLogins")
     containerHosts = json.texts("containerHosts")
     lackingData = json.texts("lackingData")
     bypassedTasks = json.texts("bypassedTasks")

@@ -98,6 +98,7 @@ public struct FleetBuild {
     var nodes = try await generation.run(progress: progress)
     try frames.check()
     var outcome = nodes.outcome
+    outcome.report.merge(part.context.moduleSyntaxFindings)
     guard !outcome.report.hasErrors else { return outcome }
     outcome.report.merge(job.certificateDates.report(on: fleet))
 

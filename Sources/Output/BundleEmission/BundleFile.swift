@@ -85,11 +85,12 @@ public enum BundleContents {
     var files = programs(of: node, report: &report)
     let known = declared(by: node)
     for artifact in artifacts {
-      guard let (path, isUnit) = target(of: artifact.path),
+      guard let path = path(onNodeOf: artifact.path.description),
         !node.target.isNixOS || path.description.hasPrefix(stepFolder)
       else { continue }
       switch artifact.content {
       case .bytes(let bytes):
+        let isUnit = artifact.path.description.hasPrefix("units/")
         let (owner, fileClass) = known[path] ?? (.root, isUnit ? .unit : .configuration)
         var file = BundleFile(
           path: path, fileClass: fileClass, mode: FileMode(artifact.mode), owner: owner,
@@ -113,7 +114,8 @@ public enum BundleContents {
     return Checked(files, report)
   }
 
-  private static func programs(of node: Node, report: inout Report) -> [BundleFile] {
+  /// Returns the files of the node's programs, apart from those in trees.
+  public static func programs(of node: Node, report: inout Report) -> [BundleFile] {
     var files: [BundleFile] = []
     var places: [TargetPath: Int] = [:]
     // Two services may share a payload, each with its own executable in it. The manifest finds what differs at one path.
@@ -171,22 +173,17 @@ public enum BundleContents {
     return files
   }
 
-  private static func target(of path: ArtifactPath) -> (TargetPath, isUnit: Bool)? {
-    let text = path.description
-    if text.hasPrefix("units/") {
-      return TargetPath(unitFolder + text.dropFirst(6)).map { ($0, true) }
-    }
-    if text.hasPrefix("files/") {
-      return TargetPath("/" + text.dropFirst(6)).map { ($0, false) }
-    }
-    return nil
+  /// Returns where a node has a file of `units/` or `files/`, or `nil` for any other file of its output.
+  public static func path(onNodeOf file: String) -> TargetPath? {
+    if file.hasPrefix("units/") { return TargetPath(unitFolder + file.dropFirst(6)) }
+    return file.hasPrefix("files/") ? TargetPath("/" + file.dropFirst(6)) : nil
   }
 
   /// Owners and kinds of what services declare; an artifact knows neither.
-  private static func declared(
+  public static func declared(
     by node: Node
-  ) -> [TargetPath: (AccountName, BundleManifest.FileClass)] {
-    var known: [TargetPath: (AccountName, BundleManifest.FileClass)] = [:]
+  ) -> [TargetPath: (owner: AccountName, fileClass: BundleManifest.FileClass)] {
+    var known: [TargetPath: (owner: AccountName, fileClass: BundleManifest.FileClass)] = [:]
     for service in node.services {
       // The files of packages and images have a syntax of their own, such as <HOST> for fail2ban.
       let fileClass: BundleManifest.FileClass =

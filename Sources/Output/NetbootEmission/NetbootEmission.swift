@@ -1,6 +1,8 @@
 public import Artifacts
 public import Diagnostics
+internal import Digests
 public import FleetModel
+public import NodeDescriptions
 
 /// Writes `netboot/`: a node's iPXE script under its name and under each of its addresses, the kernel's
 /// command line, and which images the script fetches.
@@ -53,26 +55,35 @@ public enum NetbootEmission {
     }
   }
 
-  /// Returns whether a command line differs only in `noServer`, which means nothing to an installed system.
-  private static func changesOnlyServer(_ change: FileChange) -> Bool {
-    guard let texts = change.texts else { return false }
-    return texts.former.replacing(" " + noServer, with: "") == texts.next.replacing(" " + noServer, with: "")
+  /// Describes a node's files in `netboot/`.
+  public static func settings(of files: [Artifact]) -> [Setting] {
+    let images = files.filter { $0.kind == .image }
+    let scripts = files.filter { $0.kind != .image }
+    var settings = [
+      Setting(
+        "network boot", covering: scripts,
+        meaning: ChangeMeaning(.content, "changes the next boot from the network")),
+      Setting("boot image", covering: images, meaning: bootImageMeaning),
+    ].compactMap(\.self)
+    for file in files where file.kind == .cmdline {
+      guard case .bytes(let bytes) = file.content else { continue }
+      // An installed system does not care whether a boot server takes its reports.
+      let arguments = bytes.replacing(Array((" " + noServer).utf8), with: [])
+      settings.append(
+        Setting(
+          "kernel arguments", digest: SHA256.digest(of: arguments), files: [file.path.description],
+          meaning: ChangeMeaning(.reboot, "takes effect at the next boot")))
+    }
+    return settings
   }
 
-  /// What a change of a file in `netboot/` means; `nil` for others.
+  /// Returns what it means that a stored boot image is damaged, or `nil` for any other change.
   public static func meaning(of change: FileChange) -> ChangeMeaning? {
-    switch change.path(below: "netboot") {
-    case "cmdline" where changesOnlyServer(change):
-      ChangeMeaning(.content, "changes the next boot from the network")
-    case "cmdline": ChangeMeaning(.reboot, "takes effect at the next boot")
-    case "references.json": ChangeMeaning(.content, "describes the boot image differently")
-    case let name? where name.hasPrefix("images/installer/"):
-      ChangeMeaning(.content, "a build without --boot-image removes this outdated or damaged image")
-    case let name? where name.hasSuffix(".ipxe"):
-      ChangeMeaning(.content, "changes the next boot from the network")
-    default: nil
-    }
+    change.path(below: "netboot/images") == nil ? nil : bootImageMeaning
   }
+
+  private static let bootImageMeaning: ChangeMeaning = .init(
+    .content, "a build without --boot-image removes this outdated or damaged image")
 }
 
 extension Node {

@@ -1,6 +1,8 @@
 internal import Diagnostics
 internal import DiskPlanning
 internal import FleetModel
+internal import NodeDescriptions
+internal import NodeUnits
 
 /// `configuration.nix`: the system as a whole, and the modules beside it.
 struct ConfigurationModule {
@@ -41,8 +43,18 @@ struct ConfigurationModule {
       "time", "timeZone", strongDefault: .literal("UTC"), .standard("nixos.time-zone"),
       startsGroup: true)
     if node.hasDiskLayout { addUpkeep(to: &module) }
+    addReleaseDescription(to: &module)
     let arguments = ["lib"] + (node.allPackages.isEmpty ? [] : ["pkgs"])
     return .function(.attributes(arguments, isOpen: true), .set(module))
+  }
+
+  private func addReleaseDescription(to module: inout NixSet) {
+    let text = NixExpression.apply(
+      .reference("builtins", "readFile"), [.path([.literal("./" + ReleaseDescription.fileName)])])
+    module.add(
+      ["environment", "etc", String(ReleaseDescription.path.trimmingPrefix("etc/")), "text"], to: text,
+      node.name.origin, startsGroup: true)
+    module.explain("The plan of the next rollout reads who can reach this system.")
   }
 
   /// The options of imagegen's hand-written modules that concern the whole system.
@@ -156,20 +168,17 @@ struct ConfigurationModule {
     return set
   }
 
-  /// Root has the keys as well when another account acts: nixos-anywhere and recovery log in as root.
   private func addUsers(to module: inout NixSet) {
     var accounts = NixSet()
-    let keys = node.access.authorizedKeys
+    let logins = node.nixOSLogins
     var root = NixSet()
-    root.add("openssh", "authorizedKeys", "keys", list: keys)
+    root.add("openssh", "authorizedKeys", "keys", list: logins[0].keys)
     if let password = node.access.consolePassword {
       root.add("hashedPasswordFile", to: .literal(password.path.description), password.origin)
     }
     accounts.add("root", set: root)
     let operatorName = node.access.user.value
-    let own: [Sourced<String>] = node.access.admins.filter { $0.name.value == operatorName }.flatMap(\.keys)
-    let deployer: [Admin] = operatorName == .root ? [] : [Admin(name: node.access.user, keys: keys + own)]
-    for admin in deployer + node.access.admins.filter({ $0.name.value != operatorName }) {
+    for admin in logins.dropFirst() {
       var account = NixSet()
       account.add("isNormalUser", to: .boolean(true), admin.name.origin)
       account.add("extraGroups", to: .literals(["wheel"]), admin.name.origin)

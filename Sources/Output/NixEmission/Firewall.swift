@@ -16,11 +16,12 @@ struct Firewall {
     access = PortAccess(node)
   }
 
-  func options(_ report: inout Report) -> NixSet {
+  var findings: Report { node.hasFirewall.value ? access.report : Report() }
+
+  var options: NixSet {
     var set = NixSet()
     set.add("enable", to: .boolean(node.hasFirewall.value), node.hasFirewall.origin)
     guard node.hasFirewall.value else { return set }
-    report.merge(access.report)
     for transport in Port.TransportProtocol.allCases {
       let ports = openPorts(transport).sorted { $0.value.first < $1.value.first }
       guard let origin = ports.first?.origin else { continue }

@@ -1,9 +1,11 @@
 public import Artifacts
 public import Diagnostics
-internal import DiskPlanning
+internal import Digests
+public import DiskPlanning
 internal import Encodings
 public import FleetModel
 internal import NixOSAnywhere
+public import NodeDescriptions
 
 extension NixEmission {
   /// `install.json`, relative to the node's folder; no file for a node without NixOS or without a disk layout.
@@ -11,10 +13,11 @@ extension NixEmission {
   /// Its `argv` is run without a shell in the folder above the fleet's, whose paths it has. Host keys
   /// are not checked by nixos-anywhere, and `--chown` cuts long paths: modes and owners are those of
   /// `extra-files`.
-  public static func installPlan(for node: Node) -> Checked<[Artifact]> {
+  public static func installPlan(for node: Node, plan: DiskPlan?) -> Checked<[Artifact]> {
     guard let command = NixOSAnywhereCommand(for: node) else { return Checked([]) }
     let file = bytes(
-      InstallPlan(node: node).json(for: command).pretty, at: "install.json", .install, node.name.origin)
+      InstallPlan(node: node, plan: plan).json(for: command).pretty, at: "install.json", .install,
+      node.name.origin)
     return Checked([file].compactMap { $0 })
   }
 }
@@ -22,13 +25,37 @@ extension NixEmission {
 extension NixEmission {
   /// `disks.json`, relative to the node's folder: the plan of a node whose system something else installs; no file for
   /// NixOS nodes, whose `install.json` has it.
-  public static func diskPlan(for node: Node) -> Checked<[Artifact]> {
+  public static func diskPlan(for node: Node, plan: DiskPlan?) -> Checked<[Artifact]> {
     guard !node.target.isNixOS, let disk = node.disk else { return Checked([]) }
-    let file = bytes(InstallPlan(node: node).diskPlan.pretty, at: diskPlanName, .install, disk.device.origin)
+    let file = bytes(
+      InstallPlan(node: node, plan: plan).diskPlan.pretty, at: diskPlanName, .install, disk.device.origin)
     return Checked([file].compactMap { $0 })
   }
 
   static let diskPlanName = "disks.json"
+
+  /// Describes `install.json` or `disks.json`: the layout that is made once, and the mounts of every boot.
+  public static func settings(ofDiskPlanIn files: [Artifact], plan: DiskPlan?, on node: Node) -> [Setting] {
+    let installation = ChangeMeaning(.content, "changes the next installation")
+    guard let whole = Setting("installation", covering: files, meaning: installation) else { return [] }
+    let storage = InstallPlan(node: node, plan: plan).storage
+    let layout = ["disks", "arrays", "groups", "pools"].flatMap { storage?[$0]?.elements ?? [] }.map { part in
+      // An installation checks what a disk is known by, but that does not change what is on the disk.
+      part["partitions"] == nil
+        ? part : .object((part.members ?? []).filter { !["bytes", "device", "serial"].contains($0.key) })
+    }
+    let parts = [
+      ("disk layout", .array(layout), OptionRules.diskLayout),
+      ("mounts", storage?["mounts"] ?? JSONValue.null, OptionRules.mounts),
+    ]
+    return [whole]
+      + parts.map { name, value, meaning in
+        var setting = Setting(
+          name, digest: SHA256.digest(of: value.compact), files: whole.files, meaning: meaning)
+        (setting.addition, setting.removal) = (installation, installation)
+        return setting
+      }
+  }
 }
 
 /// How nixos-anywhere is called for a node, and what must hold before it is.
@@ -36,7 +63,10 @@ private struct InstallPlan {
   let node: Node
   private let plan: DiskPlan?
 
-  init(node: Node) { (self.node, plan) = (node, node.disk.flatMap { DiskPlanner.plan($0).value }) }
+  init(node: Node, plan: DiskPlan?) { (self.node, self.plan) = (node, plan) }
+
+  /// What will be on the disks, as far as the profile says.
+  var storage: JSONValue? { plan.map(storage) ?? node.ownDisks.map(storage) }
 
   func json(for command: NixOSAnywhereCommand) -> JSONValue {
     let phases = NixOSAnywhereCommand.timeLimits.map(\.phase)
@@ -50,7 +80,7 @@ private struct InstallPlan {
       "timeLimits": .object(
         NixOSAnywhereCommand.timeLimits.map { JSONValue.Member($0.phase, .integer($0.seconds)) }),
       "disk": plan?.disks.first.map(identity) ?? node.ownDisks?.disks.first.map(identity),
-      "storage": plan.map(storage) ?? node.ownDisks.map(storage),
+      "storage": storage,
     ])
   }
 

@@ -16,8 +16,7 @@ struct NetworkModule {
   /// Whether the file sets the options of closed-ports.nix.
   var closesPorts: Bool { !closedPorts.isEmpty }
 
-  func expression(_ report: inout Report) -> NixExpression {
-    checkLinks(&report)
+  var expression: NixExpression {
     let links = NetworkdFiles(node)
     var network = NixSet()
     network.add("netdevs", set: links.netdevs)
@@ -27,19 +26,19 @@ struct NetworkModule {
       network.add("wait-online", "anyInterface", flag: true, link.name.origin)
     }
     var module = NixSet()
-    module.add("networking", set: networking(&report))
+    module.add("networking", set: networking)
     module.add("imagegen", "closedPorts", set: closedPorts, startsGroup: true)
     module.add(["systemd", "network"], to: .set(network), node.name.origin, startsGroup: true)
     return .function(.attributes(["lib"], isOpen: true), .set(module))
   }
 
-  /// Reports what `expression` does.
-  func check(_ report: inout Report) {
+  var findings: Report {
+    var report = firewall.findings
     checkLinks(&report)
-    _ = firewall.options(&report)
+    return report
   }
 
-  private func networking(_ report: inout Report) -> NixSet {
+  private var networking: NixSet {
     var set = NixSet()
     set.add("hostName", node.hostName.map(\.description))
     let label = node.hostName.value.description + "."
@@ -52,7 +51,7 @@ struct NetworkModule {
     if node.firewall?.value != .modules {
       set.add("nftables", "enable", flag: true, .standard("nixos.firewall"))
       set.add("nftables", "tables", "imagegen-unmanaged", set: firewall.unmanagedAddressTable)
-      set.add("firewall", set: firewall.options(&report), startsGroup: true)
+      set.add("firewall", set: firewall.options, startsGroup: true)
     }
     set.add("hosts", set: hosts, startsGroup: true)
     return set

@@ -53,10 +53,13 @@ public struct NixNodes: Sendable {
     }
   }
 
-  /// Adds a node that has the same system, keys, programs, ports and data as one that was added before.
-  public mutating func add(_ name: Name, like other: Name) {
+  /// Adds a node whose system, and each of whose services, a node that was added before has in the same form.
+  public mutating func add(_ name: Name, withSystemOf other: Name, servicesOf sources: [Name: Name]) {
     architectures[name] = architectures[other]
-    facts[name] = facts[other]
+    let services = sources.reduce(into: [Name: NodeFacts.Service]()) {
+      $0[$1.key] = facts[$1.value]?.services[$1.key]
+    }
+    facts[name] = distinctFacts.insert(NodeFacts(services: services)).memberAfterInsert
   }
 
   /// Whether there is no node.

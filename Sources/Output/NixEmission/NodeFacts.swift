@@ -4,15 +4,30 @@ internal import FleetModel
 
 /// What a user's module can learn about a node's services from its argument `node`.
 struct NodeFacts: Hashable, Sendable {
-  /// The members `dataDirectories` and `ports` of the node in `fleet.json`.
-  let members: [JSONValue.Member]
+  /// What one service adds.
+  struct Service: Hashable, Sendable {
+    let dataDirectories: [String]
+    let ports: [JSONValue.Member]
+  }
 
-  init(of node: Node) {
-    let directories = Set(node.services.flatMap(\.dataDirectories)).sorted()
-    let services = node.services.filter { !$0.ports.isEmpty }.map { service in
-      JSONValue.Member(service.name.value.description, .object(service.ports.map(Self.member)))
+  let services: [Name: Service]
+
+  /// The members `dataDirectories` and `ports` of the node in `fleet.json`.
+  var members: [JSONValue.Member] {
+    let directories = Set(services.values.flatMap(\.dataDirectories)).sorted()
+    let ports = services.filter { !$0.value.ports.isEmpty }.sorted { $0.key < $1.key }.map {
+      JSONValue.Member($0.key.description, .object($0.value.ports))
     }
-    members = [.init("dataDirectories", .strings(directories)), .init("ports", .object(services))]
+    return [.init("dataDirectories", .strings(directories)), .init("ports", .object(ports))]
+  }
+}
+
+extension NodeFacts {
+  init(of node: Node) {
+    services = node.services.reduce(into: [:]) { all, service in
+      all[service.name.value] = Service(
+        dataDirectories: service.dataDirectories, ports: service.ports.map(Self.member))
+    }
   }
 
   /// A port has the same form as in the profile: `http: {tcp: 80}`.

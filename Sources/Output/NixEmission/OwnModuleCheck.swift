@@ -1,112 +1,132 @@
-internal import Artifacts
 internal import Diagnostics
 internal import DiskPlanning
 internal import FleetModel
 
-/// Finds in a user's module what the layout says as well, and NixOS takes only once. A module in an unusual form is not
-/// understood, and nothing is said of it.
-enum OwnModuleCheck {
-  static func report(on node: Node, plan: DiskPlan) -> Report {
+/// Finds what a user's module sets although imagegen does too, and NixOS takes only once. A module in an unusual form is
+/// not understood, and nothing is said of it.
+final class OwnModuleCheck {
+  private typealias Scalar = WrittenOption.Scalar
+  private typealias Conflict = (message: String, help: String)
+
+  /// The first names of the options that the modules of services set.
+  private static let serviceRoots: Set<String> = [
+    "environment", "imagegen", "programs", "services", "systemd", "users",
+  ]
+
+  private let modules: NodeModules
+  private var node: Node { modules.node }
+
+  // Making the syntax trees takes longer than the rest of the check, so each waits until an option needs it.
+  private lazy var systemScalars: [[String]: Scalar] = Self.scalars(
+    in: modules.systemModules.map(\.module), filling: NodeValues())
+  private lazy var serviceScalars: [[String]: Scalar] = Self.scalars(
+    in: modules.services.imported + [.set(modules.services.ownOptions)], filling: modules.services.values)
+
+  init(_ modules: NodeModules) { self.modules = modules }
+
+  var report: Report {
     var report = Report()
     for module in node.ownModules {
       for file in module.files where file.path.hasSuffix(".nix") {
-        report.merge(check(file, of: module, on: node, plan: plan))
+        let options = modules.shared.options(writtenIn: file.bytes)
+        report.merge(checkFileSystems(among: options, of: module))
+        report.merge(checkScalars(among: options, in: file, of: module))
       }
     }
     return report
   }
 
-  private static func check(
-    _ file: OwnModule.File, of module: OwnModule, on node: Node, plan: DiskPlan
-  ) -> Report {
-    let settings = NixSettings(file.bytes).all
-    let twice = Set(plan.mounts.map(\.mountPoint)).filter { mountPoint in
-      settings.contains {
-        $0.option.starts(with: ["fileSystems", mountPoint]) && setsDevice($0.option, $0.value)
-      }
+  // MARK: File systems
+
+  private func checkFileSystems(among options: [WrittenOption], of module: OwnModule) -> Report {
+    let twice = Set(modules.plan?.mounts.map(\.mountPoint) ?? []).filter { mountPoint in
+      options.contains { $0.path.starts(with: ["fileSystems", mountPoint]) && Self.setsDevice($0) }
     }
     guard !twice.isEmpty else { return Report() }
-    let mounts: String = twice.sorted().map { "\($0)" }.abridged(to: 1)
     return Report(
       Diagnostic(
-        .ownFileSystem, "the module sets the file system of \(mounts), as the disk layout does",
+        .ownFileSystem,
+        "the module sets the file system of \(twice.sorted().abridged(to: 1)), as the disk layout does",
         at: module.path.span, related: node.disk?.layout.span.map { [Label("the layout", at: $0)] } ?? [],
         help: "remove `fileSystems` and `swapDevices` from the module", node: node.name.value.description))
   }
 
   /// Options and the like are merged; a priority or a condition is on purpose.
-  private static func setsDevice(_ path: NixOutline.Path, _ text: String) -> Bool {
-    guard !["mkForce", "mkOverride", "mkIf", "mkDefault", "mkVMOverride"].contains(where: text.contains)
-    else {
-      return false
-    }
-    return path.count == 2 ? text.contains("device =") : path[2] == "device"
+  private static func setsDevice(_ option: WrittenOption) -> Bool {
+    option.identifiers.isDisjoint(with: ["mkForce", "mkOverride", "mkIf", "mkDefault", "mkVMOverride"])
+      && (option.path.count == 2 ? option.identifiers.contains("device") : option.path[2] == "device")
   }
 
-  // MARK: Options
+  // MARK: Single values
 
-  /// Single values that a user's module sets otherwise than a generated one: NixOS refuses both.
-  static func report(on node: Node, beside files: [Artifact], values: NodeValues) -> Report {
+  private func checkScalars(among options: [WrittenOption], in file: OwnModule.File, of module: OwnModule)
+    -> Report
+  {
     var report = Report()
-    guard !node.ownModules.isEmpty else { return report }
-    var generated: [NixOutline.Path: String] = [:]
-    for file in files where file.kind == .nix {
-      for setting in NixSettings(values.filled(module: file.inlineBytes)).all where isSingle(setting.value) {
-        generated[setting.option] = setting.value
+    for option in options {
+      guard let (message, help) = lockout(by: option) ?? conflict(of: option, among: options) else {
+        continue
       }
-    }
-    for module in node.ownModules {
-      for file in module.files where file.path.hasSuffix(".nix") {
-        let text = String(decoding: file.bytes, as: UTF8.self)
-        let settings = NixSettings(file.bytes).all
-        for setting in settings {
-          guard
-            let (message, help) = lockout(setting, on: node) ?? conflict(setting, among: settings, generated)
-          else { continue }
-          report.add(
-            Diagnostic(
-              .optionTwice, "\(file.path.drop { $0 != "/" }.dropFirst()) sets \(message)",
-              at: module.path.span, help: "\(help), or remove line \(setting.line)",
-              severity: ["mkIf", "mkMerge", "mkOverride"].contains(where: text.contains) ? .warning : .error,
-              node: node.name.value.description))
-        }
-      }
+      let text = String(decoding: file.bytes, as: UTF8.self)
+      report.add(
+        Diagnostic(
+          .optionTwice, "\(file.path.drop { $0 != "/" }.dropFirst()) sets \(message)",
+          at: module.path.span, help: "\(help), or remove line \(option.line)",
+          severity: ["mkIf", "mkMerge", "mkOverride"].contains(where: text.contains) ? .warning : .error,
+          node: node.name.value.description))
     }
     return report
   }
 
   /// modules/deploy-access.nix finds the same in modules that imagegen cannot read.
-  private static func lockout(_ setting: NixSettings.Setting, on node: Node) -> (
-    message: String, help: String
-  )? {
+  private func lockout(by option: WrittenOption) -> Conflict? {
     guard node.access.user.value == .root,
-      setting.option == ["services", "openssh", "settings", "PermitRootLogin"],
-      ["\"no\"", "\"forced-commands-only\""].contains(setting.value)
+      option.path == ["services", "openssh", "settings", "PermitRootLogin"],
+      let value = option.scalar, [.text("no"), .text("forced-commands-only")].contains(value)
     else { return nil }
     return (
-      "PermitRootLogin to \(setting.value), which would lock out `deploy`: it logs in as root",
+      "PermitRootLogin to \(value), which would lock out `deploy`: it logs in as root",
       "first deploy a user with sudo and make it `access.user`"
     )
   }
 
-  private static func conflict(
-    _ setting: NixSettings.Setting, among own: [NixSettings.Setting], _ generated: [NixOutline.Path: String]
-  ) -> (message: String, help: String)? {
-    let (name, value) = (setting.option.joined(separator: "."), setting.value)
-    if isSingle(value), let other = generated[setting.option], other != value {
+  private func conflict(of option: WrittenOption, among others: [WrittenOption]) -> Conflict? {
+    let name = option.path.joined(separator: ".")
+    if let value = option.scalar, let other = generatedScalar(at: option.path), other != value {
       return (
         "\(name) to \(value), but imagegen sets it to \(other)", "write `\(name) = lib.mkForce \(value);`"
       )
     }
-    guard let (option, help) = incompatible[name], generated[option] == "true",
-      value == "true" || value.hasPrefix("''") || value.hasPrefix("\"") && value != "\"\"",
-      !own.contains(where: { $0.option == option && $0.value != "true" })
+    guard let (generated, help) = Self.incompatible[name], option.scalar == .boolean(true) || option.hasText,
+      systemScalars[generated] == .boolean(true),
+      !others.contains(where: { $0.path == generated && $0.scalar != .boolean(true) })
     else { return nil }
-    return ("\(name), which does not work with imagegen's \(option.joined(separator: "."))", help)
+    return ("\(name), which does not work with imagegen's \(generated.joined(separator: "."))", help)
+  }
+
+  private func generatedScalar(at path: [String]) -> Scalar? {
+    if let scalar = systemScalars[path] { return scalar }
+    let isOfOtherService = path.first == "services" && path.dropFirst().first != "first-boot-automation"
+    return Self.serviceRoots.contains(path.first ?? "") && !isOfOtherService ? serviceScalars[path] : nil
+  }
+
+  private static func scalars(in modules: [NixExpression], filling values: NodeValues) -> [[String]: Scalar] {
+    var scalars: [[String]: Scalar] = [:]
+    for option in modules.flatMap(\.options) {
+      switch option.value {
+      case .boolean(let value): scalars[option.path] = .boolean(value)
+      case .integer(let number): scalars[option.path] = .integer(number)
+      case .string(let parts):
+        let texts = parts.compactMap(values.text(of:))
+        scalars[option.path] = texts.count == parts.count ? Scalar(line: texts.joined()) : nil
+      default: break
+      }
+    }
+    return scalars
   }
 
   /// Lines of a usual configuration.nix that NixOS refuses beside a generated option.
-  private static let incompatible: [String: (option: NixOutline.Path, help: String)] = {
+  private static let incompatible: [String: (option: [String], help: String)] = {
     let gateway = (["networking", "useNetworkd"], "set `gateway` in the network instead")
     let rules = (
       ["networking", "nftables", "enable"],
@@ -120,12 +140,4 @@ enum OwnModuleCheck {
       "networking.firewall.extraCommands": rules, "networking.firewall.extraStopCommands": rules,
     ]
   }()
-
-  /// Whether a value is a string, number or boolean. Strings of several lines may be of a type that adds up.
-  private static func isSingle(_ value: String) -> Bool {
-    let isText =
-      value.hasPrefix("\"") && value.hasSuffix("\"") && value.utf8.count { $0 == UInt8(ascii: "\"") } == 2
-      && !value.contains("\\n") && !value.contains("${")
-    return isText || value == "true" || value == "false" || Int(value) != nil
-  }
 }

@@ -24,9 +24,8 @@ public struct CloudInit {
   }
 
   /// What a change of that file means; `nil` for others.
-  public static func meaning(of change: FileChange) -> ChangeMeaning? {
-    change.path == path ? ChangeMeaning(.content, "only a machine that a cloud creates anew reads it") : nil
-  }
+  public static let meaning: ChangeMeaning = .init(
+    .content, "only a machine that a cloud creates anew reads it")
 
   /// Those of the account that `deploy` logs in to. Releases create the other admins, and can revoke them.
   private var keys: [Sourced<String>] {

@@ -82,7 +82,8 @@ extension SystemFiles {
       File(
         path: "/" + BundleManifest.HostChanges.sshSettings,
         lines: (logins.isEmpty ? [] : keyLines) + (password == nil ? [] : passwordLines),
-        origin: origin, meaning: ChangeMeaning(.port, "changes who can log in")),
+        origin: origin,
+        meaning: ChangeMeaning(.port, "changes who can log in").reloading(BundleManifest.HostChanges.sshUnit)),
       File(
         path: "/etc/sysusers.d/imagegen-admins.conf",
         lines: admins.map { "u \($0.value) - \"\($0.value)\" /home/\($0.value) /bin/bash" },
@@ -107,7 +108,7 @@ extension SystemFiles {
           meaning: ChangeMeaning(
             .restart,
             "runs \(task.isOneWay ? "the one-way " : "")task \(service.name.value).\(task.name) before the rollout"
-          ))
+          ), mattersWhenRemoved: false)
       }
     }
   }

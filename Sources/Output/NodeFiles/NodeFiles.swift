@@ -29,6 +29,13 @@ public enum NodeFiles {
     return checked
   }
 
+  /// The files of `units/` alone.
+  static func artifacts(ofUnits units: [UnitFile], on node: Node) -> [Artifact] {
+    var collector = Collector(node: node)
+    collector.add(units)
+    return collector.artifacts
+  }
+
   /// The files that a service's twin needs in place of the release's, by their paths in the release.
   public static func replacements(for twin: Twin, of service: Service, on node: Node) -> [String: [UInt8]] {
     let contents = { (service: Service) -> [String: [UInt8]] in

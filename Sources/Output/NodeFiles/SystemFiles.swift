@@ -1,5 +1,5 @@
-import Bundles
 import Artifacts
+import Bundles
 import Diagnostics
 import FleetModel
 import NodeUnits
@@ -17,6 +17,8 @@ struct SystemFiles {
     var mode: UInt16 = 0o644
     /// The first line of a script.
     var interpreter: String = ""
+    /// Whether the node notices the same when the file is removed.
+    var mattersWhenRemoved: Bool = true
   }
 
   let node: Node
@@ -24,14 +26,6 @@ struct SystemFiles {
   /// The files that have lines, in order of path.
   func files(_ report: inout Report) -> [File] {
     all(&report).filter { !$0.lines.isEmpty }.sorted { $0.path < $1.path }
-  }
-
-  /// What a file means; `nil` for paths of services.
-  func meaning(of path: String) -> ChangeMeaning? {
-    var report = Report()
-    // A file that is gone belongs to a link that the node no longer has.
-    return all(&report).first { $0.path == path }?.meaning
-      ?? (path.hasPrefix(NetworkFile.folder) ? Self.network : nil)
   }
 
   private func all(_ report: inout Report) -> [File] {
@@ -104,7 +98,8 @@ struct SystemFiles {
       origin: node.sysctl.first?.value.origin ?? .standard("sysctl"),
       meaning: node.target.isNixOS
         ? ChangeMeaning(.restart, "restarts systemd-sysctl.service")
-        : ChangeMeaning(.content, "sets the kernel's settings"))
+        : ChangeMeaning(.content, "sets the kernel's settings").reloading(
+          BundleManifest.HostChanges.kernelUnit))
   }
 
   /// sysusers.d(5): an account and its group, without a login shell.

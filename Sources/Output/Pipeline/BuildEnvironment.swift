@@ -25,12 +25,16 @@ public struct BuildEnvironment: Sendable {
   public var place: @Sendable (Span) -> String?
   /// Whether pages, pictures, attestations and Nix files are made. They are views of the rest, and nothing is found in them.
   public var makesViews: Bool
+  /// Whether each node gets a description.
+  public var describes: Bool
   /// Returns the boot image for a node's `netboot` directory, if the build has one.
   public var bootImage: @Sendable (Node) -> StaticImage? = { _ in nil }
   /// Units that are linted already.
   let lint: LintMemo = .init()
   /// Modules of units that are printed already.
   let services: SharedServices = .init()
+  /// Flake inputs that are described already, by the name of their fleet.
+  let flakeInputs: Memo<Name, InputSettings> = .init()
   /// Trees that are listed already.
   let trees: BundleTrees.Shared = .init()
   /// Scores that are known already.
@@ -52,6 +56,7 @@ public struct BuildEnvironment: Sendable {
     makesViews: Bool = true
   ) {
     self.makesViews = makesViews
+    describes = makesViews
     self.toolVersion = toolVersion
     self.signing = signing
     self.frame = frame
@@ -63,13 +68,26 @@ public struct BuildEnvironment: Sendable {
 
 extension BuildEnvironment {
   /// For checks: nothing is minted, nothing is read, and that nobody can sign is no news.
-  static let none: BuildEnvironment = .init(
-    toolVersion: "",
-    signing: BundleSigning(signers: [
-      BundleSigning.Signer(name: "", publicKey: Array(repeating: 0, count: 32)) { _ in
-        Array(repeating: 0, count: 64)
-      }
-    ]),
-    frame: { _, _, _ in nil }, fingerprint: { _, _ in nil }, text: { _ in [] }, place: { _ in nil },
-    makesViews: false)
+  static let none: BuildEnvironment = .forChecking { _ in [] }
+
+  /// Returns an environment for checks that also describes the nodes of one fleet.
+  ///
+  /// - Parameter directory: The fleet's profiles.
+  public static func forDescribing(fleetIn directory: String) -> BuildEnvironment {
+    var environment = forChecking { SourceFile.bytes(directory + "/" + $0) }
+    environment.describes = true
+    return environment
+  }
+
+  private static func forChecking(text: @escaping @Sendable (String) -> [UInt8]?) -> BuildEnvironment {
+    BuildEnvironment(
+      toolVersion: "",
+      signing: BundleSigning(signers: [
+        BundleSigning.Signer(name: "", publicKey: Array(repeating: 0, count: 32)) { _ in
+          Array(repeating: 0, count: 64)
+        }
+      ]),
+      frame: { _, _, _ in nil }, fingerprint: { _, _ in nil }, text: text, place: { _ in nil },
+      makesViews: false)
+  }
 }

@@ -15,7 +15,7 @@ public struct FleetGathering: Sendable {
   private var listed: [Node] = []
   /// The other nodes of the runbook's table.
   private let rows: Set<Name>
-  /// A node that was resolved, for each of `FleetContext.flakeGroups`.
+  /// A node that was resolved, for each number in `FleetContext.flakeParts`.
   private var flakeRepresentatives: [Int: Name] = [:]
 
   /// Makes an empty gathering for a fleet.
@@ -46,17 +46,28 @@ public struct FleetGathering: Sendable {
   /// - Parameter isInFlake: Whether the flake keeps the node's directory of an earlier build.
   /// - Returns: The node's findings, unless the fleet's files can do without the node.
   public mutating func addUnbuiltNode(_ name: Name, isInFlake: Bool, in context: FleetContext) -> Report {
-    let group = isInFlake ? context.flakeGroups[name] : nil
-    let representative = group.flatMap { flakeRepresentatives[$0] }
-    if let representative { nix.add(name, like: representative) }
-    let isNeeded = wanted.contains(name) || (isInFlake && representative == nil)
+    let parts = isInFlake ? context.flakeParts[name] : nil
+    let isKnown = parts.map { addKnownNode(name, madeOf: $0) } ?? false
+    let isNeeded = wanted.contains(name) || (isInFlake && !isKnown)
     guard isNeeded || rows.contains(name) else { return Report() }
     let resolved = FleetLoading.node(name, in: context)
     if let node = resolved.value?.node {
       add(node, isBuilt: isInFlake)
-      if let group { flakeRepresentatives[group] = name }
+      for number in parts.map({ [$0.system] + $0.services.values }) ?? [] {
+        flakeRepresentatives[number] = name
+      }
     }
     return isNeeded ? resolved.report : Report()
+  }
+
+  /// Adds a node to the flake if other nodes have had all of its parts, and returns whether they have.
+  private mutating func addKnownNode(_ name: Name, madeOf parts: FlakeParts) -> Bool {
+    let sources = parts.services.compactMapValues { flakeRepresentatives[$0] }
+    guard let system = flakeRepresentatives[parts.system], sources.count == parts.services.count else {
+      return false
+    }
+    nix.add(name, withSystemOf: system, servicesOf: sources)
+    return true
   }
 
   /// Returns whether the runbook describes the node, or has a row for it.

@@ -5,6 +5,8 @@ public import Digests
 internal import DiskPlanning
 public import FleetModel
 internal import NetbootEmission
+internal import NixEmission
+public import NodeDescriptions
 internal import NodeFiles
 internal import NodeUnits
 public import Profiles
@@ -61,8 +63,9 @@ public enum NodeBuilding {
     let draft = generateOutputs(
       from: NodeDraft(
         node: node, fleet: context.fleet, plan: disks.value, shape: shape, shapeWithDropIns: shapeWithDropIns,
-        inputs: digest,
-        environment: environment, findings: report))
+        unitTable: NodeUnits.table(for: node, units: unitFiles), inputs: digest,
+        environment: environment, release: environment.describes ? ReleaseDescription(of: node) : nil,
+        findings: report))
     guard !draft.findings.hasFaults else { return Checked(nil, draft.findings) }
     return collectProducts(of: draft, source: resolved.source)
   }
@@ -70,12 +73,11 @@ public enum NodeBuilding {
   /// Returns the paths in a node's directory that are filled from the secret store, each with its secret.
   public static func secrets(of node: Node) -> [ArtifactPath: SecretReference] { NodeFiles.secrets(of: node) }
 
-  /// Returns what a change to one of a node's files means for the node, or `nil` if no output has that file.
-  public static func meaning(of change: FileChange, on node: Node) -> ChangeMeaning? {
-    for entry in ArtifactCatalogue.entries {
-      if let meaning = entry.explainChange?(change, node) { return meaning }
-    }
-    return nil
+  /// Returns what a change to one of a node's files means where the descriptions cannot say, or `nil` if only they can.
+  public static func meaning(of change: FileChange, on node: Node, beside described: DescriptionChange)
+    -> ChangeMeaning?
+  {
+    ArtifactCatalogue.entries.lazy.compactMap { $0.explainChange?(change, node, described) }.first
   }
 
   /// Returns the node's disk plan, if it has a layout, with the findings about installing a system on it.
@@ -97,6 +99,7 @@ public enum NodeBuilding {
   /// Runs each generator in the catalogue that applies to the node, and returns the draft with their files and findings.
   private static func generateOutputs(from draft: consuming NodeDraft) -> NodeDraft {
     for entry in ArtifactCatalogue.entries where entry.output.map(draft.node.outputs.contains) ?? true {
+      if entry.output == .nixos, draft.node.target.isNixOS { draft.nixModules = draft.makeNixModules() }
       guard let generated = entry.generate?(draft) else { continue }
       draft.findings.merge(generated.report)
       guard let files = generated.value else { continue }
@@ -106,12 +109,34 @@ public enum NodeBuilding {
     return draft
   }
 
+  /// Returns the description of a finished draft, or `nil` if the environment asks for none.
+  private static func describe(_ draft: NodeDraft) -> NodeDescription? {
+    guard let release = draft.release else { return nil }
+    var description = NodeDescription(
+      of: draft.node, units: draft.units, table: draft.unitTable, artifacts: draft.artifacts, release: release
+    )
+    if let modules = draft.nixModules {
+      let inputs = draft.environment.flakeInputs.value(for: draft.fleet.name.value) {
+        InputSettings(draft.fleet)
+      }
+      modules.describe(in: &description, inputs: inputs, hardwareReport: draft.hardwareReport)
+    }
+    description.settings += ArtifactCatalogue.entries.flatMap { $0.describe?(draft) ?? [] }
+    return description
+  }
+
   /// Divides a finished draft's files between the node's directory and the flake, and reports paths that occur twice.
   private static func collectProducts(of draft: NodeDraft, source: SourceID) -> Checked<NodeProducts> {
     var report = draft.findings
     var collisions: [ArtifactPath] = []
     let isInFlake = { (artifact: Artifact) in artifact.path.description.hasPrefix("flake/") }
-    let tree = ArtifactTree(draft.artifacts.filter { !isInFlake($0) }, collisions: &collisions)
+    let description = describe(draft)
+    var ownFiles = draft.artifacts.filter { !isInFlake($0) }
+    if draft.environment.makesViews, let description, let path = ArtifactPath(NodeDescription.fileName) {
+      ownFiles.append(
+        Artifact(path, kind: .manifest, content: .bytes(description.bytes), origin: draft.node.name.origin))
+    }
+    let tree = ArtifactTree(ownFiles, collisions: &collisions)
     for path in collisions {
       let spans = draft.artifacts.filter { $0.path == path }.compactMap(\.origin.span)
       report.add(
@@ -125,7 +150,7 @@ public enum NodeBuilding {
     guard !report.hasErrors else { return Checked(nil, report) }
     let products = NodeProducts(
       node: draft.node, source: source, tree: tree, flake: draft.artifacts.filter(isInFlake),
-      inputs: draft.inputs)
+      inputs: draft.inputs, description: description)
     return Checked(products, report)
   }
 }

@@ -1,8 +1,11 @@
 internal import Artifacts
+internal import Bundles
 internal import Diagnostics
 internal import Digests
 internal import DiskPlanning
 internal import FleetModel
+internal import NixEmission
+internal import NodeDescriptions
 internal import SystemdUnits
 
 /// A resolved and planned node, which is what each generator in `ArtifactCatalogue` works from.
@@ -14,15 +17,37 @@ struct NodeDraft {
   let shape: UnitShape
   /// The same units, together with the drop-ins of the node's existing units.
   let shapeWithDropIns: UnitShape
+  /// The units as the installer and the description know them.
+  let unitTable: UnitTable
   /// The digest of everything that the node's files are made from.
   let inputs: SHA256Digest
   let environment: BuildEnvironment
+  /// Who can reach the node. A check does without it.
+  let release: ReleaseDescription?
+  /// The Nix modules of a NixOS node, once its other files are generated.
+  var nixModules: NodeModules?
   /// The files that were generated so far. Later outputs, such as the bundle, are made from them.
   var artifacts: [Artifact] = []
   /// The findings so far, which the node's report shows.
   var findings: Report = .init()
 
   var units: [UnitFile] { shape.units }
+
+  /// The bytes of the file that the node's `hardware` was read from.
+  var hardwareReport: [UInt8]? { node.hardware.flatMap { environment.text($0.path.value) } }
+
+  /// Returns the Nix modules, which write the same bytes as the configuration files that were generated so far.
+  func makeNixModules() -> NodeModules {
+    var contents: [TargetPath: [UInt8]] = [:]
+    for artifact in artifacts(below: "files") {
+      guard case .bytes(let bytes) = artifact.content,
+        let path = TargetPath(String(artifact.path.description.dropFirst("files".utf8.count)))
+      else { continue }
+      contents[path] = bytes
+    }
+    return NodeModules(
+      for: node, of: fleet, plan: plan, units: units, contents: contents, shared: environment.services)
+  }
 
   /// Returns the files that were generated so far below one of the node's directories.
   func artifacts(below directory: String) -> [Artifact] {

@@ -2,6 +2,7 @@ public import Artifacts
 public import Diagnostics
 public import Digests
 public import FleetModel
+public import NodeDescriptions
 
 /// The files that were generated for one node, before anything is written.
 public struct NodeProducts: Sendable {
@@ -14,6 +15,8 @@ public struct NodeProducts: Sendable {
   public let flake: [Artifact]
   /// The digest of everything that the files were made from.
   public let inputs: SHA256Digest
+  /// The node's description, or `nil` if the environment asks for none.
+  public let description: NodeDescription?
 
   /// The content of `report/findings.json`, or `nil` if the node has no report.
   public var findings: [UInt8]? {

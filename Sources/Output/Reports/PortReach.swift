@@ -1,31 +1,30 @@
 import Diagnostics
 import FleetModel
+import NodeDescriptions
 import NodeUnits
 
-/// Describes who can connect to a port, judging by what imagegen generates for the node.
+/// Says in the report's words who can connect to a port.
 struct PortReach {
-  private let port: Port
   private let enforcement: PortEnforcement
-  private let openings: [PortAccess.Opening]
+  private let admitted: Callers
   private let unmanagedAddresses: [LinkAddress]
 
   init(of port: Port, on node: Node) {
-    self.port = port
     unmanagedAddresses = node.unmanagedAddresses
     enforcement = node.enforcement(of: port)
-    openings = enforcement == .firewall ? PortAccess.openings(for: port, on: node) : []
+    admitted = node.callers(of: port)
   }
 
-  var includesOtherMachines: Bool { [.unenforced, .modules].contains(enforcement) || !openings.isEmpty }
+  var includesOtherMachines: Bool { admitted != .nobody }
 
   /// The text of the column "Open to".
   var callers: String {
-    guard enforcement != .modules else { return "whom the node's modules admit" }
+    guard !admitted.areChosenByModules else { return admitted.description }
     guard includesOtherMachines else { return "this node" }
     guard !includesEveryone else { return "everyone" }
-    let descriptions = openings.map { opening in
-      (opening.callers?.description ?? "everyone")
-        + (unmanagedNetwork(of: opening).map { " through \($0)" } ?? "")
+    let descriptions = admitted.admissions.map { admission in
+      (admission.source.prefix == 0 ? "everyone" : admission.source.description)
+        + (unmanagedNetwork(of: admission).map { " through \($0)" } ?? "")
     }
     return Set(descriptions).sorted().abridged(to: RunbookFacts.listLimit)
   }
@@ -41,11 +40,11 @@ struct PortReach {
   }
 
   private var includesEveryone: Bool {
-    enforcement == .unenforced || openings.contains { $0.callers == nil && unmanagedNetwork(of: $0) == nil }
+    admitted.admissions.contains { $0.source.prefix == 0 && unmanagedNetwork(of: $0) == nil }
   }
 
-  private func unmanagedNetwork(of opening: PortAccess.Opening) -> Name? {
-    unmanagedAddresses.first { $0.address.value == opening.destination }?.network.name.value
+  private func unmanagedNetwork(of admission: Callers.Admission) -> Name? {
+    unmanagedAddresses.first { $0.address.value == admission.destination }?.network.name.value
   }
 }
 

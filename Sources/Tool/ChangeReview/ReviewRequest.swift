@@ -12,7 +12,7 @@ public struct ReviewRequest: Sendable {
   /// Directories that are left alone, besides `secrets` and `out` next to `profiles`.
   public var secrets: String?
   public var out: String?
-  /// Nodes that are built at once.
+  /// How many nodes are compared at once.
   public var jobs = 1
 
   public init(base: String, head: String?) { (self.base, self.head) = (base, head) }
@@ -56,7 +56,7 @@ public struct ReviewRequest: Sendable {
       head: try Snapshot(new, of: repository, at: scratch + "/head", closed: closed))
     guard !trees.changed.isEmpty else { return Review(revisions) }
     let units = UnitReview(trees).changes
-    var ofFleets = FleetReview(trees, places: places, scratch: scratch, jobs: jobs)
+    var ofFleets = FleetReview(trees, places: places, jobs: jobs)
     try await ofFleets.run()
     let stores: StoreReview = try StoreReview(trees, in: closed, of: repository)
     return Review(

@@ -25,6 +25,14 @@ struct Conversation {
 
   mutating func updateFindings() { outbox += findings.update(documents) }
 
+  /// Whether the findings of some nodes are yet to follow the latest changes.
+  var hasProvisionalFindings: Bool { findings.isProvisional }
+
+  /// Brings all findings up to date, unless the editor sends more in the meantime.
+  mutating func completeFindings(isInterrupted: () -> Bool) {
+    outbox += findings.complete(documents, isInterrupted: isInterrupted)
+  }
+
   /// Only notes what has changed: more changes may be waiting.
   mutating func hear(_ method: String, _ parameters: JSONValue) throws(Refusal) {
     switch method {

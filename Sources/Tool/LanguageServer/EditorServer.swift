@@ -1,8 +1,12 @@
 public import Diagnostics
 internal import Encodings
+internal import Host
 
 /// The life cycle of a language server (Language Server Protocol 3.17) on standard input and output.
 public struct EditorServer {
+  /// The milliseconds without a keystroke after which the rest of a large fleet is checked.
+  private static let typingPause: Int32 = 300
+
   /// From `initialize` to `shutdown`.
   private var conversation: Conversation?
   private var isShutDown = false
@@ -22,6 +26,11 @@ public struct EditorServer {
         // Only now, so that changes which have queued up are examined once.
         server.conversation?.updateFindings()
         try server.send([])
+        if server.conversation?.hasProvisionalFindings == true, !HostStream.isInputReady(within: typingPause)
+        {
+          server.conversation?.completeFindings { HostStream.isInputReady }
+          try server.send([])
+        }
         try stream.wait()
       }
     }

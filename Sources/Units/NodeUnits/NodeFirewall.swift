@@ -1,4 +1,4 @@
-public import Artifacts
+internal import Artifacts
 internal import Bundles
 internal import Diagnostics
 public import FleetModel
@@ -43,18 +43,6 @@ public struct NodeFirewall {
       chains += Self.chain("prerouting", priority: "dstnat - 10", ["fib daddr type != local accept"] + rules)
     }
     return ["table inet imagegen", "delete table inet imagegen", "table inet imagegen {"] + chains + ["}"]
-  }
-
-  /// Returns the opening of the ports that admit more callers than under the former file, or `nil` if none do.
-  public func widening(since formerFile: [UInt8]) -> ChangeMeaning? {
-    var (former, next) = (FirewallRuleSummary(), FirewallRuleSummary())
-    former.addRules(String(decoding: formerFile, as: UTF8.self))
-    let access = access
-    next.addRules(access.lines.joined(separator: "\n"))
-    for transport in Port.TransportProtocol.allCases {
-      next.admitEveryone(to: PortSet((access.open[transport] ?? []).map(\.value), transport: transport))
-    }
-    return next.widening(of: former.closedPorts, since: former)
   }
 
   private static func chain(_ hook: String, priority: String, _ rules: [String]) -> [String] {

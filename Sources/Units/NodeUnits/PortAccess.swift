@@ -1,6 +1,7 @@
 public import Artifacts
 public import Diagnostics
 public import FleetModel
+internal import NodeDescriptions
 
 /// Who may reach the ports of a node's services: what `clients` may reach is open, what `peers` may reach
 /// is open to the blocks of the node's networks, an address or a prefix admits that source, `local` stays closed.
@@ -18,9 +19,14 @@ public struct PortAccess {
     self.init(node, ports: node.services.flatMap(\.ports))
   }
 
-  /// Returns the openings that the node's firewall has for one port.
-  public static func openings(for port: Port, on node: Node) -> [Opening] {
-    PortAccess(node, ports: [port]).openings
+  /// Returns whom the node's firewall admits to one port.
+  static func callers(of port: Port, on node: Node) -> Callers {
+    let access = PortAccess(node, ports: [port])
+    guard access.open.isEmpty else { return .everyone }
+    return Callers(
+      access.rules.openings.map {
+        Callers.Admission(source: $0.callers ?? .all(isIPv6: $0.isIPv6), destination: $0.destination)
+      })
   }
 
   private init(_ node: Node, ports: [Port]) {

@@ -1,3 +1,4 @@
+import Diagnostics
 import FleetModel
 import Host
 import Testing
@@ -16,9 +17,12 @@ import Testing
       try HostFile.makeDirectories(work + "/fleet/" + folder, mode: 0o755)
       try HostFile.write(Array(text.utf8), to: work + "/fleet/" + path, mode: 0o644)
     }
-    let found = OwnModuleReader().read(
-      module, in: ProfileFolder(path: work + "/fleet", shown: "", prefix: ""))
-    return (found.files.map(\.path), found.flaws.map(\.message))
+    let reader = OwnModuleReader()
+    let found = reader.read(
+      Sourced(module, .standard("test")), in: ProfileFolder(path: work + "/fleet", shown: "", prefix: ""))
+    return (
+      found.files.map(\.path), found.flaws.map(\.message) + reader.syntaxFindings.diagnostics.map(\.message)
+    )
   }
 
   @Test func `everything that a module refers to comes with it`() throws {

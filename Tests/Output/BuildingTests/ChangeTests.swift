@@ -49,9 +49,8 @@ import Testing
       #expect(changes.stops == ["k8shost.service"])
       #expect(changes.starts == [])
       #expect(!changes.restarts.contains("k8shost.service"))
-      #expect(
-        changes.words("units/k8shost.service")
-          == "leaves the data in /var/lib/k8shost behind; stops k8shost.service")
+      #expect(changes.words("units/k8shost.service") == "stops k8shost.service")
+      #expect(changes.words("description.json") == "leaves the data in /var/lib/k8shost behind")
       #expect(changes.closes == ["tcp 10256", "tcp 8086"])
     }
   }

@@ -94,7 +94,7 @@ import Testing
     }
   }
 
-  @Test func `a text that is only indented otherwise restarts its service`() async throws {
+  @Test func `a text that was edited after the build counts as a restart`() async throws {
     try await Workshop.with("plasmacloud") { place in
       try await place.build()
       let text: String = try #require(place.flake()["services/iam/config.toml"])
@@ -103,7 +103,7 @@ import Testing
         to: place.settings.out + "/plasmacloud/flake/services/iam/config.toml", mode: 0o644)
       #expect(
         try place.changes().map { $0.words("flake/services/iam/config.toml") }
-          == Array(repeating: "restarts iam.service", count: 3))
+          == Array(repeating: "the file changes: cannot be classified, and counts as restart", count: 3))
     }
   }
 

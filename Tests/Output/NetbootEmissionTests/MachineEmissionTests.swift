@@ -126,21 +126,6 @@ import Testing
     try HostFile.removeTree(folder)
   }
 
-  @Test func `a change of create-disk is a wipe only if a size changes, also from a script of 0.1.0`() throws
-  {
-    let fixture = try Fixture()
-    func sizes(_ disks: [(String, UInt64)]) -> [Substring] {
-      DiskScript.sizes(
-        in: DiskScript(node: fixture.node, disks: disks.map { ($0, ByteCount(bytes: $1)) }).text)
-    }
-    let single = "disk=a.qcow2\nsize=512\nexec qemu-img create -q -f qcow2 \"$state/$disk\" \"$size\"\n"
-    let several = ["a", "a-b"].map { "qemu-img create -q -f qcow2 \"$state/\($0).qcow2\" 512\n" }.joined()
-    #expect(DiskScript.sizes(in: single) == sizes([("a.qcow2", 512)]))
-    #expect(DiskScript.sizes(in: single) != sizes([("a.qcow2", 1024)]))
-    #expect(DiskScript.sizes(in: several) == sizes([("a.qcow2", 512), ("a-b.qcow2", 512)]))
-    #expect(DiskScript.sizes(in: several) != sizes([("a.qcow2", 512), ("a-b.qcow2", 1024)]))
-  }
-
   @Test func serialNumbersThatDoNotArriveAreRefused() throws {
     var fixture = try Fixture()
     for serial in ["plasmacloud-node01-root", "a,b", "ein\u{e4}r", ""] {

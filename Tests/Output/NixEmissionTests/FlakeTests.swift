@@ -1,6 +1,7 @@
 import Artifacts
 import Diagnostics
 import Digests
+import DiskPlanning
 import Encodings
 import FleetModel
 import Host
@@ -232,11 +233,12 @@ import Testing
     var node = Fixture.node()
     node.target.system.value = .distribution(id: "debian", version: "12")
     #expect(NixEmission.fleetFiles(for: Fixture.fleet, nodes: gathered([node])).value?.isEmpty == true)
-    #expect(NixEmission.installPlan(for: node).value?.isEmpty == true)
+    #expect(NixEmission.installPlan(for: node, plan: nil).value?.isEmpty == true)
   }
 
   @Test func `nixos-anywhere is called with an array`() throws {
-    let artifact = try #require(NixEmission.installPlan(for: Fixture.node()).value?.first)
+    let artifact = try #require(
+      NixEmission.installPlan(for: Fixture.node(), plan: DiskPlanner.plan(Fixture.disk).value).value?.first)
     #expect(artifact.path.description == "install.json")
     let text = try #require(artifact.text).filter { !$0.isWhitespace }
     #expect(

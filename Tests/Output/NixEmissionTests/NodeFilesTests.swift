@@ -4,6 +4,8 @@ import DiskPlanning
 import Encodings
 import FleetModel
 import NixEmission
+import NodeDescriptions
+import NodeUnits
 import Requirements
 import SystemdUnits
 import Testing
@@ -13,9 +15,9 @@ import Testing
     _ node: Node = Fixture.node(), units: [UnitFile] = Fixture.units, warnings: [String] = []
   ) throws -> [Artifact] {
     let plan = try node.disk.map { try #require(DiskPlanner.plan($0).value) }
-    let checked = NixEmission.nodeFiles(for: node, plan: plan, units: units, contents: Fixture.contents)
-    #expect(checked.report.sorted.map { "\($0.code)" } == warnings)
-    return try #require(checked.value)
+    let modules = NodeModules(for: node, plan: plan, units: units, contents: Fixture.contents)
+    #expect(modules.findings.sorted.map { "\($0.code)" } == warnings)
+    return try #require(modules.files(release: ReleaseDescription(of: node)).value)
   }
 
   private func text(_ name: String, in files: [Artifact]) throws -> String {
@@ -44,8 +46,11 @@ import Testing
     let files = try files()
     #expect(
       files.filter { !SharedServices.contains($0) }.map(\.path.description).sorted()
-        == ["configuration", "disko", "hardware", "modules", "network", "services"].map {
-          "flake/nodes/node01/\($0).nix"
+        == [
+          "configuration.nix", "disko.nix", "hardware.nix", "modules.nix", "network.nix", "release.json",
+          "services.nix",
+        ].map {
+          "flake/nodes/node01/\($0)"
         })
     for file in files {
       try tool.write(Array(#require(file.text).utf8), to: file.path.description)
@@ -315,9 +320,10 @@ import Testing
     func codes(_ change: (inout Node) -> Void, units: [UnitFile] = []) -> [String] {
       var node = Fixture.node()
       change(&node)
-      let report = NixEmission.nodeFiles(
-        for: node, plan: node.disk.flatMap { DiskPlanner.plan($0).value }, units: units
-      ).report
+      let modules = NodeModules(
+        for: node, plan: node.disk.flatMap { DiskPlanner.plan($0).value }, units: units)
+      var report = modules.findings
+      report.merge(modules.files(release: ReleaseDescription()).report)
       #expect(report.diagnostics.allSatisfy { $0.span != nil })
       return report.sorted.map(\.code.description)
     }
@@ -348,7 +354,9 @@ import Testing
     let texts: [[UInt8]] = try ["\u{e9}", "e\u{301}"].map { text in
       let unit = Fixture.unit(
         "chainfire.service", [("Unit", [("Description", text)]), ("Service", [("ExecStart", "/bin/a")])])
-      let files = NixEmission.nodeFiles(for: Fixture.node(), plan: plan, units: [unit], shared: shared).value
+      let files = NodeModules(for: Fixture.node(), plan: plan, units: [unit], shared: shared).files(
+        release: ReleaseDescription()
+      ).value
       return Array(try #require(files?.first(where: SharedServices.contains)?.text).utf8)
     }
     #expect(texts[0] != texts[1])

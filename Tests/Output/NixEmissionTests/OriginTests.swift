@@ -30,11 +30,11 @@ import Testing
     var report = Report()
     let plan = try #require(DiskPlanner.plan(Fixture.disk).value)
     var services = ServicesModule(
-      node, units: Fixture.units, contents: Fixture.contents, shared: SharedServices(), &report)
+      node, units: Fixture.units, contents: Fixture.contents, shared: SharedServices())
     let trees = [
       ConfigurationModule(node, plan: plan).expression,
       HardwareModule(node, plan: plan).expression,
-      NetworkModule(node).expression(&report), DiskoModule(plan, of: node).expression,
+      NetworkModule(node).expression, DiskoModule(plan, of: node).expression,
       services.expression(&report),
     ]
     let found = Set((trees + services.imported).flatMap(origins))

@@ -1,8 +1,10 @@
 import Diagnostics
 import FleetModel
+import NodeDescriptions
 import Requirements
 import Testing
 
+@testable import NixEmission
 @testable import Profiles
 
 /// Sets each key of the profile language on each kind of node, and builds the node.
@@ -58,6 +60,9 @@ import Testing
       {
         faults.append("\(key.description): \(fault)")
       }
+      faults += Self.undescribedFiles(without: without, with: with).map {
+        "\(key.description): it changes \($0), and the description does not say so"
+      }
     }
     #expect(keys.count > 250)
     for fault in faults { Issue.record("\(kind): \(fault)") }
@@ -91,6 +96,32 @@ import Testing
       }
     return isReadLater && text(of: before) != text(of: after)
       ? nil : "it is ignored in silence: give it an effect, or say in its row where it has one"
+  }
+
+  /// Returns the files that a key changes although no effect between the two descriptions names them.
+  private static func undescribedFiles(without: TextFleet, with: TextFleet) -> [String] {
+    guard let before = without.description, let after = with.description,
+      (before.machine.hostID == nil) == (after.machine.hostID == nil)
+    else { return [] }
+    let described = Set(DescriptionChange(from: before, to: after).effects.flatMap(\.files))
+    // These are compared themselves, or are of the class `content`.
+    let others = [
+      "bundle", "report/", "extra-files/", "disk-keys/", "installation", "flake/fleet.json", "flake/modules/",
+      "flake/payloads/", "flake/flake.nix", "flake/node/own/", "flake/node/test.json",
+    ]
+    let userFiles = [before, after].compactMap(\.userModules.diskoFile).map(OutputFile.nodeModule)
+    return Set(without.outputs.keys).union(with.outputs.keys).sorted().filter { path in
+      let name = OutputFile.name(of: path)
+      let bodies = [without, with].map { $0.outputs[path].map(body(of:)) }
+      return bodies[0] != bodies[1] && !described.contains(name)
+        && !(others + userFiles).contains(where: name.hasPrefix)
+    }
+  }
+
+  /// Returns a file's lines without its header, and without the node's values, which count only where they are used.
+  private static func body(of text: String) -> [Substring] {
+    let values = NodeValues(in: Array(text.utf8)).entries.map { "    \($0.key) = \"\($0.value)\";" }
+    return text.split(separator: "\n").drop { $0.hasPrefix("#") }.filter { !values.contains(String($0)) }
   }
 
   /// A NixOS node has its units, files and bundle only to look at, so a change in them is no effect.

@@ -46,11 +46,11 @@ import Testing
       let units = try ProjectFleet.units(of: node)
       let disk = try #require(node.disk)
       let plan = try #require(DiskPlanner.plan(disk).value)
-      var services = ServicesModule(node, units: units, contents: [:], shared: SharedServices(), &report)
+      var services = ServicesModule(node, units: units, contents: [:], shared: SharedServices())
       let modules: [(String, NixExpression)] = [
         ("configuration", ConfigurationModule(node, plan: plan).expression),
         ("hardware", HardwareModule(node, plan: plan).expression),
-        ("network", NetworkModule(node).expression(&report)),
+        ("network", NetworkModule(node).expression),
         ("disko", DiskoModule(plan, of: node).expression),
         ("services", services.expression(&report)),
       ]

@@ -6,6 +6,7 @@ import Digests
 import FleetModel
 import Host
 import NetbootEmission
+import NodeDescriptions
 import Testing
 
 @testable import Pipeline
@@ -16,6 +17,7 @@ struct TextFleet {
   let findings: [Diagnostic]
   /// The content of each file, by path. Empty after an error.
   private(set) var outputs: [String: String] = [:]
+  private(set) var description: NodeDescription?
   private(set) var model: (fleet: Fleet, node: Node)?
   /// Whether `publish` says that the node will not install itself.
   private(set) var hasObstacle = false
@@ -55,10 +57,15 @@ struct TextFleet {
         report.merge(flake.report)
         artifacts = products.tree.artifacts + products.flake + (flake.value ?? [])
         model = (context.fleet, products.node)
+        description = products.description
       }
     }
     findings = report.sorted
-    for artifact in artifacts { outputs[artifact.path.description] = Self.text(of: artifact) }
+    // A description only repeats what the other files do.
+    let descriptions = [NodeDescription.fileName] + OutputFile.releaseDescriptions
+    for artifact in artifacts where !descriptions.contains(OutputFile.name(of: artifact.path.description)) {
+      outputs[artifact.path.description] = Self.text(of: artifact)
+    }
     if let node = model?.node {
       let secrets = NodeBuilding.secrets(of: node)
       for (path, secret) in secrets { outputs[path.description]? += "\(secret)" }

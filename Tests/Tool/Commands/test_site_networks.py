@@ -280,12 +280,12 @@ class Changes(SiteCase):
         node = json.loads(self.type("imagegen diff --format json 2>/dev/null"))["nodes"][0]
         return node["opens"], node["closes"]
 
-    def test_a_wider_source_is_an_opened_port_and_a_narrower_one_is_not(self):
+    def test_a_wider_source_is_an_opened_port_and_a_narrower_one_a_closed_port(self):
         for narrow, wide in (("from: [198.51.100.7]", "from: [198.51.100.0/24]"), ('from: [peers]', 'from: [peers, "2001:db8::7"]'),
                              ("from: [198.51.100.7]", "from: [clients]"), ("network: mesh, from: [clients]", "from: [clients]")):
             with self.subTest(narrow=narrow, wide=wide):
                 self.assertEqual(self.compare("tcp: 9100, " + narrow, "tcp: 9100, " + wide), (["tcp 9100"], []))
-                self.assertEqual(self.compare("tcp: 9100, " + wide, "tcp: 9100, " + narrow), ([], []))
+                self.assertEqual(self.compare("tcp: 9100, " + wide, "tcp: 9100, " + narrow), ([], ["tcp 9100"]))
 
     def test_only_the_difference_of_two_ranges_is_opened_or_closed(self):
         narrow, wide = "udp: 30000-30100, from: [clients]", "udp: 29999-30200, from: [clients]"
@@ -298,7 +298,7 @@ class Changes(SiteCase):
         self.edit("services/app.yaml", "198.51.100.7", "198.51.100.0/24")
         said = self.type("imagegen review HEAD --fail-on port", status=1)
         self.assertIn("opens tcp 30000-30100", said)
-        self.assertIn("admits 198.51.100.0/24 to tcp 30000-30100", said)
+        self.assertIn("tcp 30000-30100: 198.51.100.7 -> 198.51.100.0/24", said)
 
 
 class ChangesOnNixOS(Changes):

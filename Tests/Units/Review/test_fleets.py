@@ -62,19 +62,21 @@ class Sources(ReviewCase):
         self.assertIn("- shop/post: removed from the fleet\n- shop/web3: added to the fleet\n"
                       "- shop/web1, shop/web2:\n  - opens tcp 8001\n  - closes tcp 8000\n", self.review())
 
-    def test_a_private_port_that_loses_its_rule_closes_only_if_its_unit_ends(self):
+    def test_a_private_port_that_loses_its_rule_is_unprotected_unless_its_unit_ends(self):
         self.edit("profiles/shop/fleet.yaml", "firewall: false", "firewall: true")
         self.edit(SERVICE, "8000", "8000, from: [peers]")
         self.settle()
         self.user.run("imagegen build shop")
-        for change in ((SERVICE, "8000", "8001"), (SERVICE, "peers", "clients"), ("profiles/shop/fleet.yaml", "true", "false")):
+        for change, verb in (((SERVICE, "8000", "8001"), "closes"), ((SERVICE, "peers", "clients"), "opens"),
+                             (("profiles/shop/fleet.yaml", "true", "false"), "opens")):
             self.edit(*change)
             for said in (self.review(), self.user.run("imagegen diff web1")):
                 self.assertIn("stops protecting tcp 8000\n", said)
-                self.assertNotIn("closes", said)
+                self.assertEqual([word for word in ("opens", "closes") if f"{word} tcp 8000" in said], [verb])
             self.user.run("git checkout -q profiles")
         self.write(node("web1", 11, "mail"))
         self.assertIn("closes tcp 8000", self.review())
+        self.assertNotIn("stops protecting", self.review())
 
     def test_a_fleet_that_fails_check_is_named_before_and_after(self):
         self.edit(SERVICE, "command:", "comand:")

@@ -35,6 +35,8 @@ public struct FleetContext: Sendable {
   let bases: ComposedNode.Bases
   /// By service; of several, the first by name.
   private let groups: [Name: QuorumGroup]
+  /// The names of the groups in which each node votes, and of those that each service forms.
+  private let groupNames: (byVoter: [Name: [Name]], byService: [Name: [Name]])
   /// NixOS modules that are read already.
   let ownModules = OwnModuleReader()
   /// What a drill makes of each node, in place of an edit of the profiles.
@@ -47,8 +49,8 @@ public struct FleetContext: Sendable {
   private let outputs: BuiltOutputs
   /// For each node that overrides no service, the first one with the same build steps.
   public let stepTwins: [Name: Name]
-  /// NixOS nodes with the same number add the same systems, keys and programs to the flake.
-  public let flakeGroups: [Name: Int]
+  /// What each NixOS node adds to the shared files of the flake.
+  public let flakeParts: [Name: FlakeParts]
   /// The errors in spite of which salvaged profiles are used.
   public var flaws: Report = Report()
 
@@ -68,7 +70,7 @@ public struct FleetContext: Sendable {
     ports: [Name: [Name: Port]] = [:],
     places: [Name: Int32] = [:], runners: [Name: [Int32]] = [:], broken: Set<Name> = [],
     incomplete: Set<Name> = [], bases: ComposedNode.Bases = [:], stepTwins: [Name: Name] = [:],
-    flakeGroups: [Name: Int] = [:]
+    flakeParts: [Name: FlakeParts] = [:]
   ) {
     self.fleet = fleet
     self.profiles = profiles
@@ -87,10 +89,22 @@ public struct FleetContext: Sendable {
     self.broken = broken
     self.bases = bases
     self.stepTwins = stepTwins
-    self.flakeGroups = flakeGroups
+    self.flakeParts = flakeParts
     groups = Dictionary(fleet.groups.values.map { ($0.service.value, $0) }) {
       $0.name.value < $1.name.value ? $0 : $1
     }
+    groupNames = fleet.groups.reduce(into: ([:], [:])) { names, group in
+      for voter in group.value.voters { names.byVoter[voter.value, default: []].append(group.key) }
+      names.byService[group.value.service.value, default: []].append(group.key)
+    }
+  }
+
+  /// Returns the groups in which a node votes or whose service it runs, sorted by name.
+  func groups(of node: NodeEntry) -> [QuorumGroup] {
+    let names =
+      groupNames.byVoter[node.name.value, default: []]
+      + node.services.flatMap { groupNames.byService[$0] ?? [] }
+    return Set(names).sorted().compactMap { fleet.groups[$0] }
   }
 
   /// For commands that write no file of a node, and read none.

@@ -18,8 +18,7 @@ public struct FleetResolution {
   private var powerUses: [Name: Origin] = [:]
   private var startPrerequisites: StartPrerequisites = .init()
   private var stepTwins: StepTwins = StepTwins()
-  private var flakeGroupNumbers: [FlakeSettings: Int] = [:]
-  private var flakeGroups: [Name: Int] = [:]
+  private var flakeSettings: FlakeSettings = .init()
   private var bases: ComposedNode.Bases = [:]
   /// The merged settings of each node, in a fleet with `flake`.
   private var ownFlakeSettings: [YAMLNode] = []
@@ -109,7 +108,7 @@ public struct FleetResolution {
       fleet: fleet, profiles: profiles, sources: sources, templates: templates, ports: ports, places: places,
       runners: runners,
       broken: broken, incomplete: incomplete, bases: bases, stepTwins: stepTwins.firsts,
-      flakeGroups: flakeGroups)
+      flakeParts: flakeSettings.parts)
   }
 
   // MARK: Services
@@ -264,7 +263,9 @@ public struct FleetResolution {
       }
     } else {
       effects.add(node, decoder: decoder, declared: context.templates, overridden: overridden)
-      if node.isNixOS { assignFlakeGroup(to: node, access: decoder.decodeAccess()) }
+      if node.isNixOS {
+        flakeSettings.add(node, access: decoder.decodeAccess(), templates: context.templates)
+      }
     }
     if let secret = decoder.decodePowerSecret() { powerUses[secret.value] = secret.origin }
     if let power = decoder.decodePower() {
@@ -274,13 +275,6 @@ public struct FleetResolution {
     checkDisk(of: node)
     checkBinding(of: entry, context)
     return entry
-  }
-
-  private mutating func assignFlakeGroup(to node: ComposedNode, access: Access) {
-    let settings = FlakeSettings(of: node, access: access)
-    let group = flakeGroupNumbers[settings] ?? flakeGroupNumbers.count
-    flakeGroupNumbers[settings] = group
-    flakeGroups[node.name.value] = group
   }
 
   private func lacksDependency(_ service: Name, _ context: FleetContext) -> Bool {

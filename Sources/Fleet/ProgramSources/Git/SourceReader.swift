@@ -88,6 +88,9 @@ public final class SourceReader: Sendable {
     return try? result.get()
   }
 
+  /// The files and directories that were read as sources: absolute, and without links.
+  public var sourcePaths: [String] { state.withLock { $0.sources.keys.compactMap(\.first) } }
+
   public func noteBuildStep() { state.withLock { $0.hasBuildSteps = true } }
 
   /// Where a path of a profile leads: absolute, without links.

@@ -49,6 +49,7 @@ struct ListReleasesJob {
       texts: { release.readFileIfPossible(at: $0, in: tree) }, in: tree)
     let effects = SwitchEffects(context: context, old: active)
     effects.add(change, leadingTo: release.manifest, to: &entry.plan)
+    try effects.keepOwnKeys(leadingTo: release.manifest, in: &entry.plan)
     entry.plan.heldLines = try effects.findHeldLines(in: try readKeptLines(of: release))
     entry.directories = release.dataDirectoryPaths(in: tree)
     entry.oneWayTasks = history.oneWayTasks(since: release)

@@ -2,6 +2,7 @@ public import Artifacts
 public import Diagnostics
 internal import Encodings
 public import FleetModel
+public import NodeDescriptions
 
 /// Writes `vm/`: scripts that make the node's disk and start the node under QEMU, with the addresses,
 /// the serial number and the network that its profile gives it.
@@ -43,20 +44,19 @@ public enum MachineEmission {
       + values.map { "\($0)=\(shellWord($1))\n" }.joined() + body
   }
 
-  /// What a change of a file in `vm/` means; `nil` for others.
-  public static func meaning(of change: FileChange) -> ChangeMeaning? {
-    switch change.path(below: "vm") {
-    case "launch": return ChangeMeaning(.content, "takes effect when the virtual machine is started again")
-    case "create-disk":
-      // The files are named after the node, so only their sizes count.
-      let sizes = { (script: String) in DiskScript.sizes(in: script).compactMap { UInt64($0) } }
-      if let texts = change.texts, sizes(texts.former) == sizes(texts.next) {
-        return ChangeMeaning(.content, "creates the same disks in another way")
-      }
-      return ChangeMeaning(
-        .wipe,
-        "the virtual disks change size; takes effect only with a new installation, which wipes the disk")
-    default: return nil
+  /// Describes a node's files in `vm/`.
+  public static func settings(of files: [Artifact], on node: Node) -> [Setting] {
+    let meaning = ChangeMeaning(.content, "takes effect when the virtual machine is started again")
+    var settings = [Setting("virtual machine", covering: files, meaning: meaning)].compactMap(\.self)
+    for file in files where file.kind == .disk {
+      let sizes = node.machineDisks.map { "\($0.size.value.bytes)" }.joined(separator: " ")
+      let words =
+        "the virtual disks change size; takes effect only with a new installation, which wipes the disk"
+      settings.append(
+        Setting(
+          "virtual disks", fingerprint: sizes, files: [file.path.description],
+          meaning: ChangeMeaning(.wipe, words)))
     }
+    return settings
   }
 }

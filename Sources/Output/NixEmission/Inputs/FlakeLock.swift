@@ -107,6 +107,25 @@ public struct FlakeLock: Sendable {
     return content
   }
 
+  /// Returns the flake's inputs that an input follows, itself or through any of its own inputs.
+  func inputs(followedBy name: String) -> Set<String> {
+    var followed: Set<String> = []
+    var visited: Set<String> = []
+    var waiting = [keys[name]]
+    while let next = waiting.popLast() {
+      guard let key = next, visited.insert(key).inserted, let node = nodes[key] else { continue }
+      for input in Entry(node: node).inputs {
+        if let root = input.value.texts?.first {
+          followed.insert(root)
+          waiting.append(keys[root])
+        } else {
+          waiting.append(input.value.text)
+        }
+      }
+    }
+    return followed
+  }
+
   /// Forgets an input, so that Nix locks it again.
   public mutating func remove(_ name: String) { keys[name] = nil }
 

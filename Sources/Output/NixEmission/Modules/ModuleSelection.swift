@@ -23,10 +23,12 @@ struct ModuleSelection {
     "first-boot-automation.nix", "one-way-holds.nix", "stale-links.nix", "vm-option.nix",
   ]
 
-  var expression: NixExpression {
-    Self.expression(
-      importing: (mayUseAnyModule ? Self.standardModules : usage.filter(\.value).map(\.key)) + taskModules)
+  /// The file names of the modules that the node imports.
+  var names: [String] {
+    (mayUseAnyModule ? Self.standardModules : usage.filter(\.value).map(\.key)) + taskModules
   }
+
+  var expression: NixExpression { Self.expression(importing: names) }
 
   /// Returns a module that imports the hand-written modules with these file names.
   static func expression(importing names: [String]) -> NixExpression {

@@ -32,7 +32,9 @@ struct NodeServices {
   private var files: [TargetPath: File] = [:]
   private let inputs: ServiceInputs
 
-  init(_ node: Node, contents: [TargetPath: [UInt8]], _ report: inout Report) {
+  init(_ node: Node, contents: [TargetPath: [UInt8]]) {
+    // `NodeModules.findings` reports what is wrong with the programs.
+    var report = Report()
     self.node = node
     programs = Programs(of: node, &report)
     steps = NodeUnits.steps(on: node)

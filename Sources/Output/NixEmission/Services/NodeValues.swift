@@ -21,6 +21,17 @@ struct NodeValues: Sendable {
     }
   }
 
+  /// Returns a part of a string as this node gets it, or `nil` if only Nix can tell.
+  func text(of part: NixStringPart) -> String? {
+    switch part {
+    case .literal(let text): return text
+    case .interpolation(.select(.name(Self.name), let keys, _)):
+      guard case .literal(let key)? = keys.first else { return nil }
+      return entries.first { $0.key == key }?.value
+    case .interpolation: return nil
+    }
+  }
+
   /// What `fill` of `services.nix` makes of a text.
   func filled(text: [UInt8]) -> [UInt8] { replacing(in: text, between: "@", "@") }
 

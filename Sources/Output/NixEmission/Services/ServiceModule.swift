@@ -13,12 +13,17 @@ struct ServiceModule {
   var units: [UnitFile] = []
   var words: NodeWords = NodeWords()
 
-  /// The file; `nil` if it would set nothing.
-  func file(in all: NodeServices, shared: SharedServices, _ report: inout Report) -> Artifact? {
+  /// The file; `nil` if it cannot be printed.
+  ///
+  /// - Parameter outline: The module without the directives that all nodes share.
+  func file(
+    withOutline outline: NixExpression, in all: NodeServices, shared: SharedServices, _ report: inout Report
+  )
+    -> Artifact?
+  {
     let path: String = SharedServices.directory + name + ".nix"
     // Most of a unit is its sandbox, which is printed once for all nodes.
-    guard let outline = expression(in: all, where: \.namesNode),
-      var key = NixEmission.file(outline, at: path, origin, &report)?.inlineBytes
+    guard var key = NixEmission.file(outline, at: path, origin, &report)?.inlineBytes
     else { return nil }
     key += path.utf8
     for unit in units {

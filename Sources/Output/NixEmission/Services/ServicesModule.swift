@@ -8,27 +8,27 @@ internal import SystemdUnits
 struct ServicesModule {
   /// What the first-boot steps and health checks do, beside `services.nix`: it is never the same on two nodes.
   static let stepsName: String = "first-boot.json"
-  /// Names of its `let`, and what hands them on. They are no options.
-  static let helpers: [String] = [NodeValues.name, "marks", "values", "fill", "_module"]
 
-  private let all: NodeServices
+  let all: NodeServices
   private let steps: [UInt8]?
   let hasSteps: Bool
   private let restore: RestoreOptions?
   private let shared: SharedServices
-  private var modules: [ServiceModule] = []
+  private(set) var modules: [ServiceModule] = []
+  /// Each of the modules without the directives that all nodes share, or `nil` for one that sets nothing.
+  private(set) var outlines: [NixExpression?] = []
   private(set) var values: NodeValues
   /// What `expression` refers to.
   private(set) var files: [Artifact] = []
 
-  private var node: Node { all.node }
+  var node: Node { all.node }
 
   init(
     _ node: Node, among roster: RosterWords = RosterWords(), units: [UnitFile],
     contents: [TargetPath: [UInt8]],
-    shared: SharedServices, _ report: inout Report
+    shared: SharedServices
   ) {
-    all = NodeServices(node, contents: contents, &report)
+    all = NodeServices(node, contents: contents)
     self.shared = shared
     restore = RestoreOptions(all, units: units)
     steps = TargetPath(NodeUnits.firstBootFile).flatMap { contents[$0] }
@@ -51,20 +51,14 @@ struct ServicesModule {
           words: NodeWords(values, in: service, among: roster)))
     }
     for unit in units.sorted(by: { $0.name < $1.name }) {
-      guard hasSteps || !all.steps.contains(unit.name) else { continue }
-      guard UnitOptions.canExpress(unit) else {
-        report.add(
-          Diagnostic(
-            .unitNotForNixOS, "\(unit.name) cannot be expressed as a NixOS option", at: node.name.span,
-            help: "define it in your own Nix module", unit: unit.name, node: node.name.value.description))
-        continue
-      }
+      guard hasSteps || !all.steps.contains(unit.name), UnitOptions.canExpress(unit) else { continue }
       let index: Int =
         owners[unit.name] ?? module(named: SharedServices.fileName(String(unit.name.prefix { $0 != "." })))
       // A service's own unit comes first.
       let isMain: Bool = modules[index].service?.unitFileName == unit.name
       modules[index].units.insert(unit, at: isMain ? 0 : modules[index].units.count)
     }
+    outlines = modules.map { $0.expression(in: all, where: \.namesNode) }
   }
 
   private mutating func module(named name: String) -> Int {
@@ -78,7 +72,9 @@ struct ServicesModule {
 
   mutating func expression(_ report: inout Report) -> NixExpression {
     var module: NixSet = NixSet()
-    files = modules.compactMap { $0.file(in: all, shared: shared, &report) }
+    files = zip(modules, outlines).compactMap { module, outline in
+      outline.flatMap { module.file(withOutline: $0, in: all, shared: shared, &report) }
+    }
     let hasModules: Bool = !files.isEmpty
     if hasModules { module.add("imports", to: .list(files.map(Self.path)), node.name.origin) }
     let texts: NixSet = texts(&report)
@@ -88,6 +84,15 @@ struct ServicesModule {
       module.add(["_module", "args", NodeValues.name], to: .name(NodeValues.name), node.name.origin)
     }
     module.add("environment", "etc", set: texts, startsGroup: true)
+    module.add(contentsOf: ownOptions)
+    let body: NixExpression =
+      values.entries.isEmpty ? .set(module.folded) : .local(helpers(fills: fills), .set(module.folded))
+    return hasSteps ? .function(.attributes(["self"], isOpen: true), body) : body
+  }
+
+  /// The options that belong to no single service.
+  var ownOptions: NixSet {
+    var module: NixSet = NixSet()
     if hasSteps {
       module.add(
         ["services", "first-boot-automation"], to: .set(firstBoot), node.firstBoot.isEnabled.origin,
@@ -105,9 +110,7 @@ struct ServicesModule {
     }
     .map { Sourced($0.text, $0.origin) }
     module.add("systemd", "tmpfiles", "rules", list: rules)
-    let body: NixExpression =
-      values.entries.isEmpty ? .set(module.folded) : .local(helpers(fills: fills), .set(module.folded))
-    return hasSteps ? .function(.attributes(["self"], isOpen: true), body) : body
+    return module
   }
 
   private static func path(to file: Artifact) -> NixExpression {

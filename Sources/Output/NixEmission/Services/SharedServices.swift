@@ -16,6 +16,7 @@ public final class SharedServices: Sendable {
 
   private let printed: Mutex<[ByteKey: Artifact]> = Mutex([:])
   private let rosters: Mutex<[Name: RosterWords]> = Mutex([:])
+  private let writtenOptions: Mutex<[ByteKey: [WrittenOption]]> = Mutex([:])
 
   public init() {}
 
@@ -55,6 +56,15 @@ public final class SharedServices: Sendable {
       known[fleet.name.value] = words
       return words
     }
+  }
+
+  /// Returns the options of a user's module, which is parsed once for all nodes that import it.
+  func options(writtenIn source: [UInt8]) -> [WrittenOption] {
+    let key = ByteKey(source)
+    if let known = writtenOptions.withLock({ $0[key] }) { return known }
+    let options = WrittenOption.all(in: source)
+    writtenOptions.withLock { if $0.count < Self.capacity { $0[key] = options } }
+    return options
   }
 
   /// - Parameter key: All that the module's text depends on.

@@ -8,6 +8,12 @@ internal import ScriptProbes
 internal import SecretStore
 
 extension NixEmission {
+  /// Returns what a change to a node's `test.json` means, or `nil` for any other file.
+  public static func meaning(ofTestFile change: FileChange) -> ChangeMeaning? {
+    let parts = change.path.split(separator: "/")
+    return parts.count == 4 && parts[1] == "nodes" && parts[3] == TestFacts.fileName ? TestFacts.meaning : nil
+  }
+
   /// `flake/nodes/NODE/test.json`.
   ///
   /// - Parameters:

@@ -1,5 +1,6 @@
 internal import Bundles
 internal import FleetAccess
+internal import NodeDescriptions
 
 /// The files that a plan adds, changes or removes on any node, in a bounded number of lines.
 struct ChangedFiles {
@@ -31,7 +32,8 @@ struct ChangedFiles {
     var changes: [String: Change] = [:]
     for plan in plans {
       for (change, paths) in zip(Change.allCases, [plan.added, plan.changed, plan.removed]) {
-        for path in paths {
+        // The plan says in words what changes in the release's description.
+        for path in paths where path != ReleaseDescription.path {
           let isConsistent = changes[path, default: change] == change
           changes[path] = isConsistent ? change : .changed
         }

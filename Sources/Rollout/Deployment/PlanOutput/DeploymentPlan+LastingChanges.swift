@@ -22,7 +22,7 @@ extension DeploymentPlan {
     }
   }
 
-  /// The lines about packages that are installed, removed or left on the nodes.
+  /// The lines about packages that are installed, removed, left on the nodes, or get another version.
   private var packageNotes: [String] {
     var lines = mergedEffectNotes { effect in
       guard !effect.packages.isEmpty else { return [] }
@@ -47,10 +47,10 @@ extension DeploymentPlan {
       effect.stayingPackages.isEmpty
         ? [] : ["packages stay: " + effect.stayingPackages.joined(separator: ", ")]
     }
-    return lines
+    return lines + mergedStepNotes(\.versionNotes)
   }
 
-  /// The lines about containers, system settings, logins, and the lines that `keep` holds back.
+  /// The lines about containers, system settings, access, and the lines that `keep` holds back.
   private var hostNotes: [String] {
     var lines = mergedStepNotes(\.containerNotes)
     lines += mergedEffectNotes { effect in
@@ -59,9 +59,7 @@ extension DeploymentPlan {
     lines += mergedEffectNotes { effect in effect.returningSettings.map { "returns to the host's own \($0)" }
     }
     lines += mergedEffectNotes { effect in effect.overriddenSettings.map { "takes precedence over \($0)" } }
-    lines += mergedEffectNotes { effect in
-      effect.granted.map { "gains access as " + $0 } + effect.revoked.map { "loses access as " + $0 }
-    }
+    lines += mergedStepNotes(\.accessNotes)
     lines += mergedEffectNotes { effect in
       effect.heldLines.map { "/\($0.path) \($0.stays ? "keeps" : "does not get") the line `\($0.line)`" }
     }

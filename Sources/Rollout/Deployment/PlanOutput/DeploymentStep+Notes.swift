@@ -23,6 +23,16 @@ extension DeploymentStep {
     return unitLists.filter { !$1.isEmpty }.map { "\($0) \($1.joined(separator: ", "))" }
   }
 
+  /// The remarks on the packages whose version changes with the next NixOS system.
+  var versionNotes: [String] {
+    guard let systemPreview else { return [] }
+    guard let changes = systemPreview.versionChanges else {
+      return ["its Nix cannot tell which versions change"]
+    }
+    let phrases = changes.map { "\($0.name) \($0.former) -> \($0.next)" }
+    return phrases.isEmpty ? [] : ["other versions: " + phrases.joined(separator: "; ")]
+  }
+
   /// The absolute paths that the step adds, changes or removes.
   var changedFiles: [String] { effect.map { ($0.added + $0.changed + $0.removed).map { "/" + $0 } } ?? [] }
 

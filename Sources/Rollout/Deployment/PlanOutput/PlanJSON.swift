@@ -4,6 +4,7 @@ public import Encodings
 internal import FleetAccess
 internal import FleetModel
 internal import NodeConnections
+internal import NodeDescriptions
 internal import RolloutPlanning
 
 /// Describes a plan as JSON, for programs.
@@ -58,8 +59,16 @@ public struct PlanJSON {
       "dependencies": .strings(ifAny: step.effect?.dependencies ?? []),
       "removedPackages": .strings(ifAny: step.effect?.removedPackages ?? []),
       "stayingPackages": .strings(ifAny: step.effect?.stayingPackages ?? []),
-      "granted": .strings(ifAny: step.effect?.granted ?? []),
-      "revoked": .strings(ifAny: step.effect?.revoked ?? []),
+      "versions": step.systemPreview?.versionChanges.map { changes in
+        .array(
+          changes.map {
+            .object(["name": .string($0.name), "from": .string($0.former), "to": .string($0.next)])
+          })
+      },
+      "granted": .strings(ifAny: step.grantedLogins), "revoked": .strings(ifAny: step.revokedLogins),
+      "stayingLogins": .strings(ifAny: step.effect?.stayingLogins ?? []), "ports": step.portsJSON,
+      "endedServices": .strings(ifAny: step.access?.change?.endedServices ?? []),
+      "accessUnknown": step.reasonForUnknownAccess.map(JSONValue.string),
       "leftData": .strings(ifAny: plan.dataChanges.pathsLeftBehind(on: step.node.name)),
       "emptyData": .strings(ifAny: plan.emptyData(of: step)),
       "restoredData": .strings(ifAny: plan.restoredData(on: step.node.name)),

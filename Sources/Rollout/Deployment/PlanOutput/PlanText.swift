@@ -3,6 +3,7 @@ internal import Diagnostics
 public import FleetAccess
 internal import FleetModel
 internal import NodeConnections
+internal import NodeDescriptions
 internal import RolloutPlanning
 
 /// Describes a plan as text, for the operator.
@@ -116,7 +117,10 @@ public struct PlanText {
       return "not serving, so nothing is interrupted"
     case .repair: return "down or unconfirmed, so no group loses a voter"
     case .update where !wave.interrupts.isEmpty: return "\(job); interrupts \(wave.interrupts.listed)"
-    case .update where steps.allSatisfy { $0.affectedServices == [] }: return "update; no service restarts"
+    case .update where steps.allSatisfy { $0.affectedServices == [] }:
+      // A rollback can bring back a service that the profiles no longer have.
+      let added = Set(steps.flatMap { $0.access?.change?.addedServices ?? [] }).sorted()
+      return added.isEmpty ? "update; no service restarts" : "update; starts \(added.joined(separator: ", "))"
     case .update where steps.contains { !$0.restartingGroups.isEmpty }:
       return "\(job); all groups keep their majority"
     case .update: return wave.tries.isEmpty ? job : "\(job); first node of \(wave.tries.listed)"

@@ -41,6 +41,8 @@ struct DeploymentStep: PlannedChange, Sendable {
   @Indirect var nixosData: NixOSData?
   /// How the node's units change. It is empty until the node has been asked.
   @Indirect var unitComparison: UnitComparison = .init()
+  /// Who gains and loses access. It is `nil` until the node has been asked, and if its description stays the same.
+  @Indirect var access: AccessComparison?
   private let rebootPolicy: DeploymentOptions.RebootPolicy
 
   /// Creates the step that takes a node to the goal. Returns `nil` if the node needs no change.
@@ -168,7 +170,7 @@ struct DeploymentStep: PlannedChange, Sendable {
   var reloadedUnits: [String] { isFirstRelease ? [] : effect?.reloads ?? activation?.reloads ?? [] }
 
   /// The units that the node no longer has after the step.
-  var stoppedUnits: [String] { effect?.stops ?? activation?.stops ?? [] }
+  var stoppedUnits: [String] { effect?.stops ?? activation?.stops ?? systemPreview?.endedUnits ?? [] }
 
   /// Whether the step restarts units with the same release and secrets, so that a failure leaves nothing to roll back.
   var onlyRestartsUnits: Bool {

@@ -77,7 +77,7 @@ struct FactGatherer {
     await queryNodesAffectedByMoves()
   }
 
-  /// Runs the last round, which inspects the data directories and the units, and collects the warnings of Nix.
+  /// Runs the last round, which inspects the data directories, the units and who has access, and collects the warnings of Nix.
   mutating func gatherDataChanges() async {
     if facts.isTrusted, let snapshot = facts.extendedSnapshot {
       let inspector = DataInspector(fleet: fleet, steps: facts.steps)
@@ -95,6 +95,9 @@ struct FactGatherer {
       let unitInspector = UnitInspector(fleet: fleet, steps: facts.steps, inspectsHomes: options.keepsHomes)
       for (name, comparison) in await unitInspector.compareUnits() {
         facts.steps[name]?.unitComparison = comparison
+      }
+      for (name, comparison) in await AccessInspector(fleet: fleet, steps: facts.steps).compareReleases() {
+        facts.steps[name]?.access = comparison
       }
     } else {
       facts.data = DataChanges()

@@ -44,6 +44,10 @@ public struct SystemPreview: Hashable, Sendable {
   public let hasLockedDisks: Bool
   /// Units that a target wants from now on.
   public let addedUnits: [String]
+  /// Units that no target wants any more.
+  public let endedUnits: [String]
+  /// The packages whose version changes, or `nil` if the node's Nix could not tell.
+  public let versionChanges: [VersionChange]?
   /// See `NodeStatus.directories`.
   public let directories: [String]
   /// Those of the units in question that the system does not have.
@@ -87,6 +91,8 @@ public struct SystemPreview: Hashable, Sendable {
     losesHolds = values["holds"] != nil
     accounts = Set(lists["account"] ?? [])
     addedUnits = Set(lists["adds"] ?? []).sorted()
+    endedUnits = Set(lists["ends"] ?? []).sorted()
+    versionChanges = values["packages"] == nil ? (lists["package"] ?? []).compactMap(VersionChange.init) : nil
     (bootsOnce, countsDown) = (values["boots"] != nil, values["counts"] != nil)
     // As NixOS does it: only what both systems name counts.
     let next = Self.fixtures(of: "next", in: values)

@@ -109,6 +109,23 @@ describe_file() {
 # save_files PATH…: keeps copies of files that the switch replaces.
 save_files() { for file; do cp -a -T --backup=numbered "$file" "$file.before-imagegen" || return; done; }
 
+# wanted_units SYSTEM: prints the units that its targets start.
+wanted_units() {
+  for link in "$1"/etc/systemd/system/*.target.wants/* "$1"/etc/systemd/system/*.target.requires/*; do
+    [ ! -e "$link" ] || printf '%s\n' "${link##*/}"
+  done
+}
+
+# changed_versions SYSTEM: prints what Nix says about each package that differs from the running system's.
+changed_versions() {
+  if closures=$(NO_COLOR=1 timeout 60 nix --extra-experimental-features nix-command store diff-closures \
+    "$(running_system)" "$1" 2>/dev/null </dev/null); then
+    printf '%s\n' "$closures" | sed 's/^/package /'
+  else
+    echo 'packages unknown'
+  fi
+}
+
 # preview SYSTEM [UNIT | PATH]…: lines for `SystemPreview`; none if the node does not have the system.
 preview() {
   system=$1
@@ -125,10 +142,10 @@ preview() {
   sed 's/:.*//; s/^/account /' /etc/passwd
   describe_esps /run/current-system "$system"
   describe_boot_disks "$system"
-  # The dry run is silent about new units.
-  for link in "$system"/etc/systemd/system/*.target.wants/*; do
-    [ ! -e "$link" ] || [ -e "/run/current-system${link#"$system"}" ] || printf 'adds %s\n' "${link##*/}"
-  done
+  # The dry run is silent about new units, and says nothing of a boot.
+  wanted_units "$system" | grep -v -x -F "$(wanted_units /run/current-system)" | sed 's/^/adds /'
+  wanted_units /run/current-system | grep -v -x -F "$(wanted_units "$system")" | sed 's/^/ends /'
+  changed_versions "$system"
   ! can_boot_once || echo 'boots once'
   ! can_count_down_after_boot || echo 'counts down'
   if is_in_memory /etc && ! grep -q -F /nix/var/imagegen-holds /run/current-system/activate; then echo 'holds lost'; fi

@@ -3,25 +3,20 @@ internal import Diagnostics
 internal import Encodings
 internal import FleetModel
 internal import Host
-internal import Pipeline
-internal import Profiles
-internal import SecretStore
 internal import UnitInspection
 
-/// What a change does to the fleets of the repository: the base is built without secrets, and the head compared with that.
+/// What a change does to the fleets of the repository. It compares the descriptions of their nodes, and builds nothing.
 struct FleetReview {
   let trees: TreePair
   let places: FleetPlaces
-  /// The temporary directory that has both copies.
-  let scratch: String
   let jobs: Int
 
   private(set) var changes: [Change] = []
   /// Fleets that cannot be compared, and whose own files stay the same. Only a source elsewhere could change them.
   private(set) var passedOver: [Change] = []
 
-  init(_ trees: TreePair, places: FleetPlaces, scratch: String, jobs: Int) {
-    (self.trees, self.places, self.scratch, self.jobs) = (trees, places, scratch, jobs)
+  init(_ trees: TreePair, places: FleetPlaces, jobs: Int) {
+    (self.trees, self.places, self.jobs) = (trees, places, jobs)
   }
 
   nonisolated(nonsending) mutating func run() async throws(CommandFailure) {
@@ -29,28 +24,38 @@ struct FleetReview {
       tree.marks.keys.map { String(decoding: $0, as: UTF8.self) }.filter { tree.obstacles[$0] == nil }
     }
     let (old, new) = (places.fleets(among: paths(trees.base)), places.fleets(among: paths(trees.head)))
-    if !old.isEmpty { try trees.base.makeCheckout() }
     if !new.isEmpty { try trees.head.makeCheckout() }
     var pairs: [(old: String?, new: String?)] = old.map { directory in
       let next = trees.next(FleetPlaces.file(of: directory)).directory
       return (directory, new.contains(next) && (next == directory || !old.contains(next)) ? next : nil)
     }
     pairs += new.filter { directory in !pairs.contains { $0.new == directory } }.map { (nil, $0) }
+    var hasBaseCheckout = false
     for (old, new) in pairs {
-      var (base, head): (FleetVersion?, FleetVersion?) = (nil, nil)
-      if let old { base = try FleetVersion(old, in: trees.base, places: places) }
-      if let new { head = try FleetVersion(new, in: trees.head, places: places) }
+      let next = try new.flatMap { directory throws(CommandFailure) in
+        try LoadedFleet.load(directory, in: trees.head, places: places)
+      }
+      if old == new, next?.isUnaffected(by: trees) == true { continue }
+      if old != nil, !hasBaseCheckout {
+        try trees.base.makeCheckout()
+        hasBaseCheckout = true
+      }
+      let former = try old.flatMap { directory throws(CommandFailure) in
+        try LoadedFleet.load(directory, in: trees.base, places: places)
+      }
+      let versions = await [former, next].sideBySide(width: jobs) { $0.map(FleetVersion.init) }
+      let (base, head) = (versions[0], versions[1])
       // Other tools have a fleet.yaml too.
       let isOurs = [base, head].compactMap { $0 }.contains {
         $0.name != nil || places.isExpected($0.directory)
       }
-      if isOurs { try await review(base, head) }
+      if isOurs { await review(base, head) }
     }
   }
 
   private nonisolated(nonsending) mutating func review(
     _ base: FleetVersion?, _ head: FleetVersion?
-  ) async throws(CommandFailure) {
+  ) async {
     let found = head?.findings.without(base?.findings ?? [], file: trees.next) ?? []
     changes += found.map { $0.change() }
     let formerNames = await compareNodes(base, head)
@@ -72,7 +77,7 @@ struct FleetReview {
     _ base: FleetVersion?, _ head: FleetVersion?
   ) async -> [String: String] {
     guard let head else { return [:] }
-    if head.part == nil, base == nil || base?.part != nil {
+    if head.described == nil, base == nil || base?.described != nil {
       changes.append(
         Change(
           .broken,
@@ -82,34 +87,33 @@ struct FleetReview {
       return [:]
     }
     guard let base else { return [:] }
-    guard let former = base.part, let next = head.part else {
+    guard let former = base.described, let next = head.described else {
       let (side, error) =
-        head.part == nil ? ("before and after", head.firstError) : ("at the base", base.firstError)
+        head.described == nil ? ("before and after", head.firstError) : ("at the base", base.firstError)
       let cause: Sentence = error.map { ": \($0.summary)" } ?? ""
       omit(base, head, "it fails `imagegen check` \(own: side)\(cause)")
       return [:]
     }
-    guard !former.context.fleet.hasOwnFlake, !next.context.fleet.hasOwnFlake else {
+    guard !base.hasOwnFlake, !head.hasOwnFlake else {
       omit(
         base, head, "only Nix knows what its `flake` does to the nodes, and review does not run Nix",
         gap: .systems)
       return [:]
     }
+    let nodes = next.changes(since: former).filter { $0.status != .added }
     var formerNames: [String: String] = [:]
+    for node in nodes where node.status != .removed {
+      let formerName = (base.name ?? "").child((node.status.formerName ?? node.node).fileName)
+      if formerName != node.node { formerNames[node.node] = formerName }
+    }
+    changes += NodeEffects.changes(of: nodes)
     do throws(CommandFailure) {
-      let nodes = try await difference(from: former, base.registry, to: next, head.registry)
-        .filter { $0.status != .added }
-      for node in nodes where node.status != .removed {
-        let formerName =
-          "\(former.context.fleet.name.value)/\((node.status.formerName ?? node.node).fileName)"
-        if formerName != node.node { formerNames[node.node] = formerName }
-      }
-      changes += NodeEffects.changes(of: nodes)
-      let changedNodes = nodes.filter { !$0.entries.isEmpty && $0.status != .removed }
-      changes += try boots(of: changedNodes, formerNames: formerNames, base, head)
+      changes += try await boots(
+        of: nodes.filter { !$0.entries.isEmpty && $0.status != .removed }, formerNames: formerNames, base,
+        head)
     } catch {
       let message = trees.head.plain(trees.base.plain(error.message))
-      omit(base, head, "its nodes cannot be compared: \(name: message)")
+      omit(base, head, "the boots of its nodes cannot be compared: \(name: message)")
     }
     return formerNames
   }
@@ -126,51 +130,29 @@ struct FleetReview {
     }
   }
 
-  private nonisolated(nonsending) func difference(
-    from former: FleetSelection.Part, _ formerFiles: SourceRegistry, to next: FleetSelection.Part,
-    _ nextFiles: SourceRegistry
-  ) async throws(CommandFailure) -> [NodeChanges] {
-    let out = scratch + "/out"
-    defer { try? HostFile.removeTree(out) }
-    var settings = BuildSettings(
-      secrets: SecretStores(scratch + "/secrets"), out: out, signatures: nil, jobs: jobs)
-    settings.steps = nil
-    return try await HostWorkspace(scratch).enter { () async throws(CommandFailure) -> [NodeChanges] in
-      var report = try await FleetBuild(former, registry: formerFiles, settings: settings).run().report
-      if !report.hasErrors {
-        // A renamed fleet still has the same machines.
-        let (formerName, nextName) = (former.context.fleet.name.value, next.context.fleet.name.value)
-        if formerName != nextName {
-          try onHost { () throws(HostError) in
-            try HostFile.rename("\(out)/\(formerName)", to: "\(out)/\(nextName)")
-          }
-        }
-        let found = try FleetDifference(
-          next, registry: nextFiles, settings: settings, against: out, scratch: scratch
-        )
-        .nodes()
-        if let nodes = found.value { return nodes }
-        report = found.report
-      }
-      throw CommandFailure(status: .findings, message: report.errors.sorted.first?.message ?? "", help: nil)
-    }
-  }
-
-  private func boots(
+  private nonisolated(nonsending) func boots(
     of nodes: [NodeChanges], formerNames: [String: String], _ base: FleetVersion, _ head: FleetVersion
-  ) throws(CommandFailure) -> [Change] {
+  ) async throws(CommandFailure) -> [Change] {
     guard !nodes.isEmpty else { return [] }
-    let old = try base.hosts(nodes.map { formerNames[$0.node] ?? $0.node }, in: trees.base)
-    let new = try head.hosts(nodes.map(\.node), in: trees.head)
-    return nodes.flatMap { node -> [Change] in
-      let before = old.hosts[formerNames[node.node] ?? node.node].flatMap {
+    let sides = [
+      (base, trees.base, nodes.map { formerNames[$0.node] ?? $0.node }),
+      (head, trees.head, nodes.map(\.node)),
+    ]
+    let results = await sides.sideBySide(width: jobs) { fleet, tree, names in
+      Result { () throws(CommandFailure) in try fleet.hosts(names, in: tree) }
+    }
+    let (old, new) = (try results[0].get(), try results[1].get())
+    let trees = trees
+    let announcements = nodes.map { (name: $0.node, units: Set($0.starts + $0.stops)) }
+    return await announcements.sideBySide(width: jobs) { name, announced -> [Change] in
+      let before = old.hosts[formerNames[name] ?? name].flatMap {
         HostVersion($0, registry: old.registry, in: trees.base)
       }
-      let after = new.hosts[node.node].flatMap { HostVersion($0, registry: new.registry, in: trees.head) }
-      guard let before, let after else { return [.notReviewed(node.node, "its boot cannot be simulated")] }
+      let after = new.hosts[name].flatMap { HostVersion($0, registry: new.registry, in: trees.head) }
+      guard let before, let after else { return [.notReviewed(name, "its boot cannot be simulated")] }
       var boot = BootChanges(base: before, head: after)
-      boot.announced = Set(node.starts + node.stops)
-      return boot.changes.map { $0.on([node.node]) }
-    }
+      boot.announced = announced
+      return boot.changes.map { $0.on([name]) }
+    }.flatMap(\.self)
   }
 }

@@ -1,3 +1,4 @@
+internal import Building
 internal import Diagnostics
 internal import FleetModel
 internal import Host
@@ -6,7 +7,7 @@ internal import Profiles
 internal import UnitInspection
 
 /// A fleet in one copy, with what `imagegen check` says of it without a store and without today's date.
-struct FleetVersion {
+struct FleetVersion: Sendable {
   let directory: String
   /// As fleet.yaml gives it; `nil` in other tools' files of that name.
   let name: String?
@@ -16,35 +17,26 @@ struct FleetVersion {
   /// Its profiles, and the directories with its payloads or its own flake.
   let inputs: [String]
   /// `nil` where it does not pass.
-  let part: FleetSelection.Part?
-  let registry: SourceRegistry
+  let described: DescribedFleet?
+  let hasOwnFlake: Bool
 
-  /// `nil` for a base, which is reviewed with the fleets that use it.
-  init?(_ directory: String, in tree: Snapshot, places: FleetPlaces) throws(CommandFailure) {
-    let version: FleetVersion? = try HostWorkspace(tree.top).enter { () throws(CommandFailure) in
-      try FleetVersion(loading: directory, in: tree, places: places)
-    }
-    guard let version else { return nil }
-    self = version
-  }
-
-  private init?(loading directory: String, in tree: Snapshot, places: FleetPlaces) throws(CommandFailure) {
-    var files = SourceRegistry()
-    let profiles = ProfileLoader.load(folder: tree.place(of: directory), registry: &files).value
-    if let profiles, !FleetFinder.users(ofBase: profiles).isEmpty { return nil }
-    let selection = try FleetSelection(
-      profiles: tree.place(of: directory), operands: [], places: places.project(of: directory, in: tree))
-    var report = selection.report
-    for part in selection.parts { report.merge(FleetChecking.report(on: part.nodes, in: part.context)) }
-    let title = profiles?.name ?? directory.fileName
-    (self.directory, name, registry) = (directory, profiles?.name, selection.registry)
+  /// Checks and describes the nodes.
+  init(_ loaded: LoadedFleet) {
+    let (tree, profiles) = (loaded.tree, loaded.profiles)
+    let title = profiles?.name ?? loaded.directory.fileName
+    let workspace = HostWorkspace(tree.top)
+    let described = workspace.enter { loaded.part.map(DescribedFleet.init) }
+    var report = loaded.report
+    report.merge(described?.report ?? Report())
+    (directory, name) = (loaded.directory, profiles?.name)
     nodes = Set(profiles?.nodes.map { "\(title)/\($0.name)" } ?? [])
-    findings = Finding.all(in: report, registry: selection.registry, of: tree, fleet: title)
+    findings = workspace.enter { Finding.all(in: report, registry: loaded.registry, of: tree, fleet: title) }
     inputs =
-      [directory]
-      + (files.paths + (profiles?.payloads ?? []) + [profiles?.ownFlake?.value].compactMap { $0 })
+      [loaded.directory]
+      + (loaded.registry.paths + (profiles?.payloads ?? []) + [profiles?.ownFlake?.value].compactMap(\.self))
       .map(tree.path(of:))
-    part = report.hasErrors ? nil : selection.parts.first
+    hasOwnFlake = profiles?.ownFlake != nil
+    self.described = report.hasErrors ? nil : described
   }
 
   var firstError: Finding? { findings.first { $0.diagnostic.severity == .error } }

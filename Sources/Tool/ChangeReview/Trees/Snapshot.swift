@@ -64,6 +64,11 @@ struct Snapshot {
       help: "use `imagegen lint` and `imagegen diff` for its units and fleets")
   }
 
+  /// The paths of all links, including those that are not copied.
+  var linkPaths: [String] {
+    marks.filter { $0.value.kind == .link }.map { String(decoding: $0.key, as: UTF8.self) }
+  }
+
   /// Where the copy has a path of the repository.
   func place(of path: String) -> String { top.child(path) }
 

@@ -1,6 +1,7 @@
 internal import Building
 internal import DiagnosticRendering
 internal import Diagnostics
+internal import FleetModel
 internal import Host
 internal import Pipeline
 internal import Profiles
@@ -12,11 +13,16 @@ struct Examination {
   private(set) var findings: [Finding] = []
   /// Why `lint` does not take the file. Editors send all files of a type, so this is not a finding.
   private(set) var refusal: String?
+  /// The fleet's nodes, each with its services and roles. It is empty for any other text.
+  private(set) var roster: [NodeEntry] = []
 
-  init(_ around: Surroundings) {
+  /// - Parameters:
+  ///   - node: The only node to check, as though the fleet had no others but its voters.
+  ///   - isCancelled: Asked before each node. Once it returns `true`, the findings are incomplete.
+  init(_ around: Surroundings, only node: Name? = nil, isCancelled: () -> Bool = { false }) {
     self = around.enter {
       var examination = Examination()
-      do throws(CommandFailure) { try examination.run(around) } catch {
+      do throws(CommandFailure) { try examination.run(around, only: node, isCancelled: isCancelled) } catch {
         if error.status == .usage, around.document.place.profile == nil {
           examination.refusal = error.message
         } else {
@@ -29,12 +35,18 @@ struct Examination {
 
   private init() {}
 
-  private mutating func run(_ around: Surroundings) throws(CommandFailure) {
+  private mutating func run(_ around: Surroundings, only node: Name?, isCancelled: () -> Bool)
+    throws(CommandFailure)
+  {
     let place = around.document.place
     if case .profile(_, let fleet)? = place.profile {
       let folders = ProjectFolders(of: fleet, top: place.tree.top)
-      let selection = try FleetSelection(profiles: fleet, operands: [], places: folders.places)
-      let report = try selection.findings(secrets: SecretStores(folders.secrets), out: folders.out)
+      let selection = try FleetSelection(
+        profiles: fleet, operands: node.map { [$0.description] } ?? [], places: folders.places, isNarrow: true
+      )
+      roster = selection.parts.flatMap(\.context.fleet.roster)
+      let report = try selection.findings(
+        secrets: SecretStores(folders.secrets), out: folders.out, isCancelled: isCancelled)
       // These stay if the settings cannot be read.
       take(report, around, file: selection.registry.path(of:))
       var registry = selection.registry

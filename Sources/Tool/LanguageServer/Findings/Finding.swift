@@ -14,7 +14,7 @@ struct Finding: Hashable {
   /// `nil` for the reason why something could not be checked.
   let code: Code?
   private let severity: Severity
-  private let message: String
+  let message: String
   private var related: [Placed] = []
   /// Of its fix; none without one.
   private(set) var edits: [Placed] = []

@@ -50,7 +50,7 @@ struct IncludedFileReader {
   /// Returns a NixOS module of the user's, with the files that it refers to by relative path.
   func readModule(at path: Sourced<String>, record: inout ResolutionRecord) -> OwnModule {
     let directory = baseDirectory(of: path)
-    let found = modules.read(path.value, in: directory)
+    let found = modules.read(path, in: directory)
     for problem in found.flaws {
       record.report.add(Diagnostic(problem.rule, problem.message, at: path.span, help: problem.help))
     }

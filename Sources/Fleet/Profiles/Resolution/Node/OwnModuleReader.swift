@@ -5,7 +5,7 @@ internal import Synchronization
 
 /// Reads NixOS modules of a fleet's directory, with everything that they import by relative path.
 ///
-/// Nodes of a role have the same modules: each is read and parsed once.
+/// Nodes of a role have the same modules, so each file is read once. Their syntax is checked later, all together.
 final class OwnModuleReader: Sendable {
   /// What is wrong with a module, before it is known which profile names it.
   struct Flaw: Sendable {
@@ -25,18 +25,54 @@ final class OwnModuleReader: Sendable {
     let path: String
   }
 
-  /// Where nodes differ more than this, remembering helps little and takes much room.
-  private static let limit = 64
+  /// A file with the paths that it names. Only a Nix file names any.
+  fileprivate typealias ScannedFile = (file: OwnModule.File, scan: NixScan?)
 
-  private let known = Mutex<[Key: Found]>([:])
+  /// This bounds the memory where every node has files of its own.
+  private static let limit: Int = 1_024
 
-  func read(_ path: String, in folder: ProfileFolder) -> Found {
-    let key = Key(folder: folder.path, path: path)
-    if let found = known.withLock({ $0[key] }) { return found }
-    var reading = OwnModuleReading(folder: folder, module: path)
-    let found = reading.run()
-    known.withLock { if $0.count < Self.limit { $0[key] = found } }
+  private let modules: Mutex<[Key: Found]> = Mutex([:])
+  private let files: Mutex<[Key: ScannedFile]> = Mutex([:])
+  /// The Nix files of the intact modules, each with the first place in the profiles that brings it in.
+  private let uses: Mutex<[Key: ModuleSyntaxCheck.File]> = Mutex([:])
+
+  /// The syntax errors in the modules that were read so far.
+  var syntaxFindings: Report { ModuleSyntaxCheck(uses.withLock { Array($0.values) }).report }
+
+  func read(_ path: Sourced<String>, in folder: ProfileFolder) -> Found {
+    let found = find(path.value, in: folder)
+    guard found.flaws.isEmpty else { return found }
+    uses.withLock { uses in
+      for file in found.files where file.path.hasSuffix(".nix") {
+        let key = Key(folder: folder.path, path: file.path)
+        if let known = uses[key]?.span, let span = path.span, known < span { continue }
+        uses[key] = ModuleSyntaxCheck.File(folder: folder, path: file.path, span: path.span)
+      }
+    }
     return found
+  }
+
+  private func find(_ path: String, in folder: ProfileFolder) -> Found {
+    let key = Key(folder: folder.path, path: path)
+    if let found = modules.withLock({ $0[key] }) { return found }
+    var reading = OwnModuleReading(reader: self, folder: folder, module: path)
+    let found = reading.run()
+    modules.withLock { if $0.count < Self.limit { $0[key] = found } }
+    return found
+  }
+
+  fileprivate func scan(_ path: String, in folder: ProfileFolder) throws(HostError) -> ScannedFile {
+    let key = Key(folder: folder.path, path: path)
+    if let known = files.withLock({ $0[key] }) { return known }
+    let reader = try HostFolder(folder.path).openBelow(path)
+    let isExecutable = reader.status.mode & 0o100 != 0
+    let bytes = try reader.readAll(limit: ProfileLimits.fileBytes)
+    let scanned = (
+      OwnModule.File(path: path, bytes: bytes, isExecutable: isExecutable),
+      path.hasSuffix(".nix") ? NixScan(bytes) : nil
+    )
+    files.withLock { if $0.count < Self.limit { $0[key] = scanned } }
+    return scanned
   }
 }
 
@@ -45,28 +81,29 @@ private struct OwnModuleReading {
   private static let mostFiles = 1000
   private static let mostBytes = 16 << 20
 
+  let reader: OwnModuleReader
   let folder: ProfileFolder
   let module: String
   private var files: [String: OwnModule.File] = [:]
   private var flaws: [OwnModuleReader.Flaw] = []
   private var size = 0
 
-  init(folder: ProfileFolder, module: String) {
+  init(reader: OwnModuleReader, folder: ProfileFolder, module: String) {
+    self.reader = reader
     self.folder = folder
     self.module = module
   }
 
   mutating func run() -> OwnModuleReader.Found {
-    if let bytes = read(module, named: "Nix module \(module)") { follow(bytes, of: module) }
-    if flaws.isEmpty { checkSyntax() }
+    if let scan = read(module, named: "Nix module \(module)") { follow(scan, of: module) }
     return OwnModuleReader.Found(
       files: files.values.sorted { $0.path.utf8.lexicographicallyPrecedes($1.path.utf8) }, flaws: flaws)
   }
 
   // MARK: Files
 
-  /// Takes a file; `nil` where it is known already or cannot be read.
-  private mutating func read(_ path: String, named name: String) -> [UInt8]? {
+  /// Takes a file, and returns the paths that it names; `nil` where it is known already, unreadable or not Nix.
+  private mutating func read(_ path: String, named name: String) -> NixScan? {
     guard files[path] == nil, flaws.isEmpty else { return nil }
     guard TargetPath("/" + path) != nil else {
       refuse(
@@ -74,18 +111,16 @@ private struct OwnModuleReading {
       return nil
     }
     do throws(HostError) {
-      let reader = try HostFolder(folder.path).openBelow(path)
-      let isExecutable = reader.status.mode & 0o100 != 0
-      let bytes = try reader.readAll(limit: ProfileLimits.fileBytes)
-      size += bytes.count
+      let (file, scan) = try reader.scan(path, in: folder)
+      size += file.bytes.count
       guard files.count < Self.mostFiles, size <= Self.mostBytes else {
         refuse(
           "Nix module \(module) brings more than \(Self.mostFiles) files or \(Self.mostBytes >> 20) MiB",
           help: "refer to the files that it needs instead of their directory")
         return nil
       }
-      files[path] = OwnModule.File(path: path, bytes: bytes, isExecutable: isExecutable)
-      return bytes
+      files[path] = file
+      return scan
     } catch {
       let message =
         error.isAbsence
@@ -101,9 +136,7 @@ private struct OwnModuleReading {
     flaws.append(OwnModuleReader.Flaw(rule: ProfileRules.unreadable, message: message, help: help))
   }
 
-  private mutating func follow(_ bytes: [UInt8], of file: String) {
-    guard file.hasSuffix(".nix") else { return }
-    let scan = NixScan(bytes)
+  private mutating func follow(_ scan: NixScan, of file: String) {
     for path in scan.searchPaths {
       refuse(
         file, "\(path.line)", "\(path.message) does not exist in a flake",
@@ -143,7 +176,7 @@ private struct OwnModuleReading {
       return refuse(folder.message(of: error), help: "make \(folder.shown(path)) readable")
     }
     if isOptional, ((try? HostFile.status(folder.path + "/" + path)) ?? nil) == nil { return }
-    if let bytes = read(path, named: "\(text), which \(file) refers to,") { follow(bytes, of: path) }
+    if let scan = read(path, named: "\(text), which \(file) refers to,") { follow(scan, of: path) }
   }
 
   /// What is in a directory; `nil` where the path leads to something else.
@@ -171,59 +204,9 @@ private struct OwnModuleReading {
     return parts.joined(separator: "/")
   }
 
-  // MARK: Syntax
-
-  /// By Nix itself where it is installed, else by imagegen's own parser.
-  private mutating func checkSyntax() {
-    let modules = files.keys.filter { $0.hasSuffix(".nix") }.sorted()
-    guard !modules.isEmpty else { return }
-    if let isWhole = parses(modules) {
-      if !isWhole { for file in modules { checkSyntax(of: file) } }
-      return
-    }
-    for file in modules {
-      if let flaw = files[file].flatMap({ NixScan.syntaxError(in: $0.bytes) }) {
-        refuse(file, "\(flaw.line)", flaw.message)
-      }
-    }
-  }
-
-  private mutating func refuse(_ file: String, _ place: String, _ message: String, help: String? = nil) {
+  private mutating func refuse(_ file: String, _ line: String, _ message: String, help: String) {
     flaws.append(
       OwnModuleReader.Flaw(
-        rule: ProfileRules.unusableModule, message: "\(file):\(place): \(message)",
-        help: help ?? "correct line \(place.prefix { $0 != ":" }) of \(folder.shown(file))"))
-  }
-
-  /// `nil` where Nix is not installed or cannot run.
-  private func parses(_ modules: [String]) -> Bool? {
-    guard let result = Self.parse(modules, in: folder) else { return nil }
-    return result.status == 0 ? true : Self.complaint(result) == nil ? nil : false
-  }
-
-  private mutating func checkSyntax(of file: String) {
-    guard let result = Self.parse([file], in: folder), let complaint = Self.complaint(result) else { return }
-    refuse(file, complaint.place, complaint.message)
-  }
-
-  private static func parse(_ files: [String], in folder: ProfileFolder) -> HostProgram.Result? {
-    try? HostProgram.run(
-      ["nix-instantiate", "--store", "dummy://", "--parse"] + files.map { "./" + $0 },
-      directory: folder.path, seconds: 60)
-  }
-
-  /// `error: MESSAGE`, and on a later line `at FILE:LINE:COLUMN:`; `nil` for what is no fault of the file.
-  private static func complaint(_ result: HostProgram.Result) -> (place: String, message: String)? {
-    let lines = String(decoding: result.errors, as: UTF8.self).split(separator: "\n")
-    guard let first = lines.first(where: { $0.hasPrefix("error: ") }),
-      let place = lines.lazy.compactMap({ line -> String? in
-        let words = line.drop { $0 == " " }
-        let parts = words.split(separator: ":")
-        guard words.hasPrefix("at "), parts.count >= 3 else { return nil }
-        let numbers = parts.suffix(2).compactMap { Int($0) }
-        return numbers.count == 2 ? "\(numbers[0]):\(numbers[1])" : nil
-      }).first
-    else { return nil }
-    return (place, String(first.dropFirst(7)))
+        rule: ProfileRules.unusableModule, message: "\(file):\(line): \(message)", help: help))
   }
 }

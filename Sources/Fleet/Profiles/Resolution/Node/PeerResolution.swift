@@ -29,9 +29,8 @@ struct PeerResolution {
 
   /// Returns the groups in which the node votes or whose service it runs, sorted by name.
   func resolveMemberships() -> [Membership] {
-    context.fleet.groups.values.sorted { $0.name.value < $1.name.value }.compactMap { group in
+    context.groups(of: entry).map { group in
       let votes = group.voters.contains { $0.value == entry.name.value }
-      guard votes || entry.services.contains(group.service.value) else { return nil }
       let names = entry.initialPeers[group.name.value] ?? group.voters
       let peers = names.compactMap { name in
         context.entry(name.value).map {

@@ -2,6 +2,7 @@ public import Artifacts
 internal import Digests
 internal import Encodings
 internal import NixReading
+public import NodeDescriptions
 
 /// Says what changes to a node's own modules, to the files that they read and to its disko file mean.
 ///
@@ -9,13 +10,28 @@ internal import NixReading
 public final class UserModuleChanges {
   private typealias Option = UserModules.Option
 
-  private let nodeName: String
-  private let formerName: String
-  private let formerFiles: ComparedFiles
-  private let nextFiles: ComparedFiles
+  /// The node on one side of the comparison.
+  public struct Side {
+    /// The node's name in that side's `fleet.json`.
+    let name: String
+    let description: NodeDescription
+    /// The files, under the paths that they have with the node's next name.
+    let files: ComparedFiles
 
-  private lazy var former: UserModules = UserModules(formerFiles, directory: directory)
-  private lazy var next: UserModules = UserModules(nextFiles, directory: directory)
+    public init(name: String, description: NodeDescription, files: ComparedFiles) {
+      self.name = name
+      self.description = description
+      self.files = files
+    }
+  }
+
+  private let formerSide: Side
+  private let nextSide: Side
+
+  private lazy var former: UserModules = UserModules(
+    formerSide.description.userModules, among: formerSide.files, directory: directory)
+  private lazy var next: UserModules = UserModules(
+    nextSide.description.userModules, among: nextSide.files, directory: directory)
   private lazy var readers: OptionReaders = OptionReaders([former, next])
   private lazy var changedOptionsByFile: [String: Set<Option>] = findChangedOptions()
   private lazy var changedPorts: ChangeMeaning? = findChangedPorts()
@@ -23,27 +39,37 @@ public final class UserModuleChanges {
   private lazy var textFiles: Set<String> = Set(
     [former, next].flatMap { $0.definitions.values.joined() }.flatMap(\.dependencies.textFiles))
 
-  private var directory: String { "flake/nodes/\(nodeName)" }
+  private var directory: String { "flake/nodes/\(nextSide.name)" }
   private var isComplete: Bool { former.isComplete && next.isComplete }
 
-  /// - Parameter formerName: The node's name in the former `fleet.json`.
-  public init(nodeName: String, formerName: String, former: ComparedFiles, next: ComparedFiles) {
-    self.nodeName = nodeName
-    self.formerName = formerName
-    formerFiles = former
-    nextFiles = next
+  /// Returns `nil` if the node has no module of the user's on either side.
+  public init?(from former: Side, to next: Side) {
+    guard !former.description.userModules.isEmpty || !next.description.userModules.isEmpty else { return nil }
+    formerSide = former
+    nextSide = next
   }
 
-  /// Returns what a change means through the node's own modules, or `nil` if they have no part in it.
+  /// What another list of modules means, or `nil` if it is the same. Their order decides how lists are merged.
+  public var importEffect: DescriptionChange.Effect? {
+    guard formerSide.description.userModules != nextSide.description.userModules else { return nil }
+    let meaning =
+      isComplete
+      ? meaning(of: changedOptionsByFile[UserModules.importList] ?? [])
+      : .unclassified("the list of your modules", countingAs: .reboot)
+    return meaning.map {
+      DescriptionChange.Effect($0, files: [OutputFile.nodeModule(UserModules.importList)])
+    }
+  }
+
+  /// Returns what a change to one of the user's files means, or `nil` for any other file.
   public func meaning(of change: FileChange) -> ChangeMeaning? {
-    if change.path == "flake/fleet.json" { return meaning(ofFleetData: change) }
     guard let path = change.path(below: directory) else { return nil }
-    if path == "configuration.nix" { return meaning(ofImportsIn: change) }
-    guard path == "disko.nix" || UserModules.isUserFile(path) else { return nil }
-    if change.kind == .mode { return path == "disko.nix" ? nil : meaning(ofModeOf: path) }
+    let isDiskoFile = [formerSide, nextSide].contains { $0.description.userModules.diskoFile == path }
+    guard isDiskoFile || UserModules.isUserFile(path) else { return nil }
+    if change.kind == .mode { return meaning(ofModeOf: path) }
     guard isComplete else {
       return .unclassified(
-        "a module that is too intricate to follow", countingAs: path == "disko.nix" ? .wipe : .reboot)
+        "a module that is too intricate to follow", countingAs: isDiskoFile ? .wipe : .reboot)
     }
     let (old, new) = (former.files.file(at: path), next.files.file(at: path))
     let isCode = path.hasSuffix(".nix") && !textFiles.contains(path)
@@ -70,27 +96,17 @@ public final class UserModuleChanges {
       ? nil : .unclassified("the mode of a file that your modules read")
   }
 
-  /// The generated configuration imports the user's modules, and their order decides how lists are merged.
-  private func meaning(ofImportsIn change: FileChange) -> ChangeMeaning? {
-    let imports = [formerFiles, nextFiles].map { files in
-      NixOutline(files.bytes(of: change.path) ?? []).values[["imports"]]
-    }
-    guard imports[0] != imports[1] else { return nil }
-    guard isComplete else { return .unclassified("the list of your modules", countingAs: .reboot) }
-    return meaning(of: changedOptionsByFile["configuration.nix"] ?? [])
-  }
-
+  /// Returns what a change to a shared file means through the user's modules, or `nil` if they do not read it.
+  ///
   /// Modules get `fleet.json` as `fleet`, and their node's entry in it as `node`.
-  private func meaning(ofFleetData change: FileChange) -> ChangeMeaning? {
+  public func meaning(of change: SharedFileChange) -> ChangeMeaning? {
+    guard let documents = change.fleetData else { return nil }
     guard isComplete else { return .unclassified("data that your modules may read", countingAs: .reboot) }
     guard mention(anyOf: ["node", "fleet"]) else { return nil }
-    let documents = [change.former, change.next].map { files in
-      files.bytes(of: change.path).flatMap { try? JSONReader.parse($0) }
-    }
     let options = readers.readers { argument in
       guard argument.isEmpty || ["node", "fleet"].contains(argument[0]) else { return false }
-      guard let old = documents[0], let new = documents[1] else { return true }
-      let values = [(old, formerName), (new, nodeName)].map { document, name in
+      guard let old = documents.former, let new = documents.next else { return true }
+      let values = [(old, formerSide.name), (new, nextSide.name)].map { document, name in
         let path = (argument.first == "node" ? ["nodes", name] : []) + argument.dropFirst()
         return path.reduce(Optional(document)) { $0?[$1] }
       }
@@ -109,7 +125,7 @@ public final class UserModuleChanges {
       return UserOptionRules.meaning(
         of: option, mentionsAccess: definitions.contains(where: \.dependencies.mentionsAccess))
     }
-    let ports = options.contains { $0.starts(with: FirewallPorts.option) } ? changedPorts : nil
+    let ports = options.contains { $0.starts(with: ModulePorts.option) } ? changedPorts : nil
     return .all(meanings + [ports].compactMap(\.self))
   }
 
@@ -164,18 +180,16 @@ public final class UserModuleChanges {
   }
 
   private func findChangedPorts() -> ChangeMeaning? {
-    let (old, new) = (firewallPorts(of: former), firewallPorts(of: next))
-    // A computed list may still have the ports that are no longer written out.
-    let ports = ChangeMeaning.ports(from: old.open, to: new.isComplete ? new.open : new.open.union(old.open))
-    return .all([ports, new.widening(since: old)].compactMap(\.self))
-  }
-
-  private func firewallPorts(of modules: UserModules) -> FirewallPorts {
-    // The generated ports are the same on both sides here, because their changes are reported for network.nix.
-    var ports = FirewallPorts(in: NixOutline(next.files.file(at: "network.nix")?.bytes ?? []))
-    for (option, definitions) in modules.definitions {
-      for definition in definitions { ports.add(option, value: definition.value.tokens) }
+    let (old, new) = (ModulePorts(in: former), ModulePorts(in: next))
+    // The generated ports are the same on both sides here, because the descriptions show their changes.
+    let generated = nextSide.description.release.ports.entries.map {
+      PortTable.Entry($0.ports, callers: $0.callers)
     }
-    return ports
+    .filter { !$0.callers.areChosenByModules }
+    // A computed list may still have the ports that are no longer written out.
+    let kept = new.isComplete ? [] : old.entries
+    return PortChange.all(
+      from: PortTable(generated + old.entries), to: PortTable(generated + new.entries + kept)
+    ).meaning
   }
 }

@@ -1,6 +1,7 @@
 internal import Artifacts
 internal import Digests
 internal import NixReading
+internal import NodeDescriptions
 
 /// The options that a node's own modules and its disko file set, on one side of a comparison.
 ///
@@ -24,6 +25,8 @@ final class UserModules {
 
   /// Stands for a name that is computed.
   static let anyName: String = "*"
+  /// Stands for the list of the node's modules among the files that a definition depends on.
+  static let importList: String = "configuration.nix"
   static let maximumOptionLength: Int = 32
 
   /// Functions that return their last argument with a condition or a priority, and their numbers of arguments.
@@ -41,33 +44,32 @@ final class UserModules {
   private let resolver: NameResolver
   private let tracer: DependencyTracer
   private var visitedModules: Set<String> = []
+  private var hasUnreadableRoot: Bool = false
 
   /// Whether every module could be followed to its end.
-  var isComplete: Bool { !resolver.hasGivenUp }
+  var isComplete: Bool { !resolver.hasGivenUp && !hasUnreadableRoot }
 
-  init(_ comparedFiles: ComparedFiles, directory: String) {
+  init(_ roots: NodeDescription.UserModules, among comparedFiles: ComparedFiles, directory: String) {
     files = ModuleFiles(comparedFiles, directory: directory)
     resolver = NameResolver(files: files)
     tracer = DependencyTracer(resolver: resolver)
-    if let disko = files.file(at: "disko.nix").flatMap(ScopedExpression.init(contentsOf:)) {
-      collect(disko, in: Context(isInDiskoFile: true))
-    }
-    for module in importsOfConfiguration() where files.target(of: module).map(Self.isUserFile) == true {
-      collect(module, in: Context())
-    }
+    if let path = roots.diskoFile { collectRoot(at: path, isDiskoFile: true) }
+    for path in roots.imports { collectRoot(at: path, isDiskoFile: false) }
   }
 
-  /// Returns whether a path below a node's directory is a copy of a user's file. `extra.nix` is from earlier versions.
-  static func isUserFile(_ path: String) -> Bool {
-    path.hasPrefix("own/") || path.hasPrefix("used/") || path == "extra.nix"
-  }
+  /// Returns whether a path below a node's directory is a copy of a user's file.
+  static func isUserFile(_ path: String) -> Bool { path.hasPrefix("own/") || path.hasPrefix("used/") }
 
-  private func importsOfConfiguration() -> [ScopedExpression] {
-    guard var module = files.file(at: "configuration.nix").flatMap(ScopedExpression.init(contentsOf:)) else {
-      return []
+  private func collectRoot(at path: String, isDiskoFile: Bool) {
+    var context = Context(isInDiskoFile: isDiskoFile)
+    context.dependencies.files = [Self.importList]
+    guard let file = files.file(at: path), let module = ScopedExpression(contentsOf: file) else {
+      hasUnreadableRoot = true
+      return
     }
-    if case .function = module.syntax.kind { module = module.children[0] }
-    return resolver.resolve(module, selecting: ["imports"]).expression.children
+    if visitedModules.insert("\(context.dependencies.digest) \(file.path)").inserted {
+      collect(module, in: context)
+    }
   }
 
   // MARK: Collecting definitions

@@ -41,10 +41,14 @@ enum UserOptionRules {
     ),
     ("nixpkgs", ChangeMeaning(.reboot, "packages change; a new kernel needs a reboot")),
     ("disabledModules require", ChangeMeaning(.reboot, "imported modules change; this may need a reboot")),
-    ("networking.firewall networking.nftables networking.nat services.firewalld", NixOptions.firewall),
+    (
+      "networking.firewall.enable",
+      ChangeMeaning(.port, "may turn the firewall on or off; without it, all ports are open")
+    ),
+    ("networking.firewall networking.nftables networking.nat services.firewalld", OptionRules.firewall),
     ("networking systemd.network systemd.sockets", network),
     ("services.openssh services.sshd", ChangeMeaning(.port, "reconfigures sshd")),
-    ("users services.userborn", NixOptions.accounts),
+    ("users services.userborn", OptionRules.accounts),
     ("security.sudo security.sudo-rs security.doas security.please security.run0", privileges),
     ("security.pam security.polkit security.wrappers", privileges),
     ("environment.etc.pam environment.etc.polkit-1 environment.etc.shadow", privileges),
@@ -53,13 +57,13 @@ enum UserOptionRules {
   /// Returns whether a change of an option, or of anything below it, is known to interrupt nothing.
   static func isContent(_ option: UserModules.Option) -> Bool {
     option.first == "disko"
-      ? DiskChanges.meaning(ofDiskoOption: option).kind == .content
+      ? OptionRules.diskRule(for: option).meaning.kind == .content
       : contentRules.contains { option.starts(with: $0.prefix) }
   }
 
   /// - Parameter mentionsAccess: Whether the old or the new value concerns ports or logins.
   static func meaning(of option: UserModules.Option, mentionsAccess: Bool) -> ChangeMeaning {
-    if option.first == "disko" { return DiskChanges.meaning(ofDiskoOption: option) }
+    if option.first == "disko" { return OptionRules.diskRule(for: option).meaning }
     if let rule = contentRules.first(where: { option.starts(with: $0.prefix) }) { return rule.meaning }
     let path = comparablePath(of: option)
     if let rule = disruptiveRules.first(where: { path.starts(with: $0.prefix) }) {

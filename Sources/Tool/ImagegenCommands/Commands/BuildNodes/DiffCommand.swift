@@ -85,9 +85,18 @@ struct DiffCommand: Command {
     for fleet in everything.parts.map(\.context.fleet) where fleet.hasOwnFlake {
       Console.say("warning: \(fleet.name.value) has its own `flake`, so its nodes were not compared\n")
     }
+    let unbuilt = changes.filter(\.wasNeverBuilt).map(\.node)
+    if !unbuilt.isEmpty {
+      Console.say(
+        """
+        warning: \(formerDirectory ?? session.out) has no build of \(unbuilt.abridged()), so everything counts as new \
+        and every gate fails; build the former profiles first, or compare two commits with `review`
+
+        """)
+    }
     try Console.print(session.format == .json ? makeJSON(for: changes) : Array(makeText(for: changes).utf8))
     guard let limit else { return .done }
-    return changes.contains { $0.reach(limit) } ? .findings : .done
+    return changes.contains { $0.wasNeverBuilt || $0.reach(limit) } ? .findings : .done
   }
 
   /// Returns the changes as text: for each node a summary, and a line for each file.

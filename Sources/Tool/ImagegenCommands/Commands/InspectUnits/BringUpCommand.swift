@@ -58,11 +58,13 @@ struct BringUpCommand: Command {
     let only = try resolveStartedNodes(among: part.nodes, of: fleet)
     let gathering = FleetGathering(fleet)
     let resolved = await part.nodes.mapped(jobs: session.jobs) { name in
-      let checked = FleetLoading.node(name, in: part.context)
+      // Only the runbook shows what is in the nodes' files.
+      let isWhole = printsRunbook && gathering.isInRunbook(name)
+      let checked = FleetLoading.node(name, in: isWhole ? part.context : part.context.withoutFileContents)
       let node = checked.value?.node
       return (
         node: node.map { StartOrder.Member($0, in: fleet) },
-        whole: gathering.isInRunbook(name) ? node : nil,
+        whole: isWhole ? node : nil,
         report: checked.report
       )
     }

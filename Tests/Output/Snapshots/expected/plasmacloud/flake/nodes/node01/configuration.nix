@@ -78,4 +78,7 @@
     options = lib.mkDefault "--delete-older-than 30d";
     randomizedDelaySec = lib.mkDefault "6h";
   };
+
+  # The plan of the next rollout reads who can reach this system.
+  environment.etc."imagegen/release.json".text = builtins.readFile ./release.json;
 }
