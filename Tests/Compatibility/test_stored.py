@@ -67,8 +67,21 @@ class StoredFiles(unittest.TestCase):
         self.assertEqual([path for path in before if path not in after], [])
         self.run_line("for node in out/*/*/SHA256SUMS; do (cd ${node%/*} && sha256sum --quiet --check SHA256SUMS) || exit; done")
 
+    def test_an_old_result_fails_the_gates_until_it_is_built_again(self):
+        self.assertIn("build it again", self.run_line("imagegen diff --fail-on wipe", expected=1))
+        self.run_line("imagegen build --all && imagegen diff --fail-on content")
+
+    def disk_layouts(self):
+        """The sets and values of each node's disko module that only a new installation can change."""
+        setting = r'(?m)^ *(\S+ = \{$|(?:device|type|format|size|label|name|priority|level|vg|pool) = .*)'
+        return {path.parent.name: re.findall(setting, path.read_text())
+                for path in self.directory.glob("out/*/flake/nodes/*/disko.nix")}
+
     def test_an_old_result_needs_no_wiped_disk(self):
-        self.run_line("imagegen diff --fail-on wipe")
+        before = self.disk_layouts()
+        self.assertTrue(before and all(before.values()))
+        self.run_line("imagegen build --all")
+        self.assertEqual(self.disk_layouts(), before)
 
     # The boot server
 
