@@ -1,6 +1,7 @@
 """The plan says who gains and loses access and which services end, in the same words on Debian and on NixOS."""
 
 import json
+import re
 
 import nixos_identity
 from lab import LabCase
@@ -24,9 +25,13 @@ class Plans:
         self.lab.run(f'ssh-keygen -q -t ed25519 -N "" -C {name}@example -f "$LAB/{name}"')
         return (self.lab.directory / f"{name}.pub").read_text().strip()
 
-    def plan(self, options=""):
+    def run_unwrapped(self, line):
+        """What a command says, with each wrapped remark on one line."""
+        return re.sub(r"\n  (?=\w)", " ", self.lab.run(line))
+
+    def plan(self):
         self.next_release()
-        return self.lab.run(f"imagegen deploy {self.lab.fleet} --dry-run {options}")
+        return self.run_unwrapped(f"imagegen deploy {self.lab.fleet} --dry-run")
 
     def test_1_ports_and_logins_are_named_and_so_is_their_way_back(self):
         self.write_app("peers")
@@ -36,11 +41,11 @@ class Plans:
         self.write_app("198.51.100.7")
         self.write_node(services=["app"], keys=[self.new_key("ada")])
         self.assertRegex(self.plan(), r"gains access as root: SHA256:\S+ ada@example\n.*tcp 9100: 10.77.0.0/24 -> 198.51.100.7\n")
-        (node,) = json.loads(self.lab.run(f"imagegen deploy {self.lab.fleet} --dry-run --format json 2>/dev/null"))["plan"]["nodes"]
+        (node,) = json.loads(self.lab.run(f"imagegen deploy {self.lab.fleet} --dry-run --format json 2>/dev/null"))["plans"][0]["nodes"]
         self.assertEqual([(port["port"], port["opens"], port["closes"]) for port in node["ports"]], [("tcp 9100", True, True)])
         self.assertIn("ada@example", node["granted"][0])
         self.lab.deploy()
-        self.assertRegex(self.lab.run(f"imagegen rollback {self.lab.fleet} --dry-run"),
+        self.assertRegex(self.run_unwrapped(f"imagegen rollback {self.lab.fleet} --dry-run"),
                          r"loses access as root: SHA256:\S+ ada@example\n.*tcp 9100: 198.51.100.7 -> 10.77.0.0/24\n")
 
     def test_2_a_release_without_such_a_change_names_none(self):
@@ -75,7 +80,7 @@ class Debian(Plans, LabCase):
 
     def test_4_a_rollback_says_that_a_key_stays_in_its_user_s_own_file(self):
         self.lab.on("web1", f"echo '{(self.lab.directory / 'ada.pub').read_text().strip()}' >>/root/.ssh/authorized_keys")
-        said = self.lab.run("imagegen rollback shop --yes")
+        said = self.run_unwrapped("imagegen rollback shop --yes")
         self.assertRegex(said, "keeps access as root: .* ada@example, through that user's own authorized_keys")
         self.assertNotIn("loses access", said)
         self.lab.on("web1", "grep -q '^ssh.* ada@example' /root/.ssh/authorized_keys")
@@ -84,11 +89,13 @@ class Debian(Plans, LabCase):
         self.write_node(services=[])
         self.next_release()
         self.lab.deploy()
-        self.assertIn("update; starts app\n", self.lab.run("imagegen rollback shop --dry-run"))
+        self.assertIn("update; starts app\n", self.run_unwrapped("imagegen rollback shop --dry-run"))
 
     def test_6_a_release_without_a_description_is_said_to_have_none(self):
         self.lab.on("web1", 'rm "$(readlink -f /etc/imagegen/release.json)"')
-        self.assertIn("its release has no description, so the plan cannot say which ports open or close", self.plan("--skip ND041"))
+        self.next_release()
+        self.assertIn("its release has no description, so the plan cannot say which ports open or close",
+                      self.run_unwrapped("imagegen deploy shop --dry-run --skip ND041"))
 
 
 class NixOS(Plans, nixos_identity.SingleNodeCase):
@@ -103,7 +110,7 @@ class NixOS(Plans, nixos_identity.SingleNodeCase):
     def test_4_a_reboot_hides_no_service_that_ends(self):
         self.write_node(services=[])
         self.write_module('boot.kernelParams = [ "quiet" ];')
-        said = self.lab.run("imagegen deploy bare --dry-run --reboot needed")
+        said = self.run_unwrapped("imagegen deploy bare --dry-run --reboot needed")
         for words in "reboots, and boots it once", "stops app.service", "no longer runs app", "loses access as root":
             self.assertIn(words, said)
 
@@ -113,4 +120,4 @@ class NixOS(Plans, nixos_identity.SingleNodeCase):
         self.write_module(package % "1.0")
         self.assertNotIn("other versions", self.lab.deploy())
         self.write_module(package % "1.1")
-        self.assertIn("other versions: tool 1.0 -> 1.1\n", self.lab.run("imagegen deploy bare --dry-run"))
+        self.assertIn("other versions: tool 1.0 -> 1.1\n", self.run_unwrapped("imagegen deploy bare --dry-run"))
