@@ -35,7 +35,8 @@ public struct KeptRelease: Hashable, Sendable {
       "restoredSecrets": .strings(restoredSecrets), "problem": problem.map { .string($0) },
       "oneWayTasks": .strings(ifAny: oneWayTasks), "stayingPackages": .strings(ifAny: plan.stayingPackages),
       "stayingSettings": .strings(ifAny: plan.stayingSettings), "granted": .strings(ifAny: plan.granted),
-      "revoked": .strings(ifAny: plan.revoked), "directories": .strings(ifAny: directories),
+      "revoked": .strings(ifAny: plan.revoked), "stayingLogins": .strings(ifAny: plan.stayingLogins),
+      "directories": .strings(ifAny: directories),
     ])
   }
 
