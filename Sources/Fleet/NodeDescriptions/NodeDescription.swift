@@ -46,12 +46,8 @@ public struct NodeDescription: Equatable, Sendable {
 
     /// Returns the unit file that a file of the node is, or has a drop-in for. Returns `nil` for any other file.
     public static func name(definedAt path: String) -> String? {
-      guard path.utf8.starts(with: directory.utf8) else { return nil }
-      let entry = Substring(path.utf8.dropFirst(directory.utf8.count).prefix { $0 != UInt8(ascii: "/") })
-      return String(entry.hasSuffix(".d") ? entry.dropLast(2) : entry)
+      path.hasPrefix("/") ? ReleaseChange.unitName(definedAt: path.dropFirst()) : nil
     }
-
-    private static let directory: String = "/" + ReleaseChange.unitFolder
 
     /// The unit as the installer knows it.
     var row: BundleManifest.Unit {

@@ -53,6 +53,16 @@ public struct ReleaseChange {
     return SHA256.digest(of: Array(rest))
   }
 
+  /// Returns the unit file that a file of a release is, or has a drop-in for. Returns `nil` for any other file.
+  ///
+  /// - Parameter path: The file's path, relative to the root.
+  public static func unitName(definedAt path: Substring) -> String? {
+    guard path.utf8.starts(with: unitFolder.utf8) else { return nil }
+    let bytes = path.utf8.dropFirst(unitFolder.utf8.count).prefix { $0 != UInt8(ascii: "/") }
+    let entry = String(decoding: bytes, as: UTF8.self)
+    return entry.hasSuffix(".d") ? String(entry.dropLast(2)) : entry
+  }
+
   private static func changedFiles(
     _ old: BundleManifest, _ new: BundleManifest, _ oldTexts: Texts, _ newTexts: Texts
   ) -> [String] {
@@ -82,9 +92,8 @@ public struct ReleaseChange {
   ) {
     var (found, reloading): ([String], [String]) = ([], [])
     for path in paths {
-      if path.hasPrefix(unitFolder) {
-        let first = String(path.dropFirst(unitFolder.utf8.count).prefix { $0 != "/" })
-        found.append(first.hasSuffix(".d") ? String(first.dropLast(2)) : first)
+      if let unit = unitName(definedAt: path[...]) {
+        found.append(unit)
       } else if old.knows(path) || new.knows(path) {
         for unit in old.readers(of: path) + new.readers(of: path) {
           let isGone: Bool = !new.readers(of: path).contains(unit)

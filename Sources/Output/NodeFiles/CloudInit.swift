@@ -23,7 +23,7 @@ public struct CloudInit {
       [Artifact(path, kind: .configuration, content: .bytes(bytes), origin: node.name.origin)], report)
   }
 
-  /// What a change of that file means; `nil` for others.
+  /// What a change to the user-data means.
   public static let meaning: ChangeMeaning = .init(
     .content, "only a machine that a cloud creates anew reads it")
 

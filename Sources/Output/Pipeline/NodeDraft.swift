@@ -1,4 +1,5 @@
 internal import Artifacts
+internal import BundleEmission
 internal import Bundles
 internal import Diagnostics
 internal import Digests
@@ -41,7 +42,7 @@ struct NodeDraft {
     var contents: [TargetPath: [UInt8]] = [:]
     for artifact in artifacts(below: "files") {
       guard case .bytes(let bytes) = artifact.content,
-        let path = TargetPath(String(artifact.path.description.dropFirst("files".utf8.count)))
+        let path = BundleContents.path(onNodeOf: artifact.path.description)
       else { continue }
       contents[path] = bytes
     }

@@ -9,3 +9,8 @@ extension PortSet {
   /// The numbers as a set of nft(8), such as `{ 80, 30000-32767 }`.
   public var nftablesSet: String { "{ \(members.map(\.text).joined(separator: ", ")) }" }
 }
+
+extension PortSet.Member {
+  /// Creates the member with a declared port's protocol and numbers.
+  init(_ port: Port) { self.init(transport: port.transport.rawValue, numbers: port.range.numbers) }
+}

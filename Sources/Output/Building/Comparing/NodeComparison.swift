@@ -23,9 +23,7 @@ struct NodeComparison {
     self.former = former
     self.next = next
     described = DescriptionChange(from: former.description, to: next.description)
-    userModules = UserModuleChanges(
-      from: UserModuleChanges.Side(name: former.name, description: former.description, files: former.files),
-      to: UserModuleChanges.Side(name: next.name, description: next.description, files: next.files))
+    userModules = UserModuleChanges(from: former, to: next)
     effects = described.effects + [userModules?.importEffect].compactMap(\.self)
     for (index, effect) in effects.enumerated() {
       for file in Set(effect.files) { effectsByFile[file, default: []].append(index) }

@@ -59,7 +59,7 @@ extension NodeUnits {
 
   private static func socket(of port: Port, on node: Node) -> String {
     let address = node.allAddresses.first { $0.network.name.value == port.network?.value }
-    let numbers = PortSet.Member(transport: port.transport.rawValue, numbers: port.range.numbers).text
+    let numbers = PortSet.Member(port).text
     return "\(port.transport.rawValue) \(numbers)" + (address.map { " at \($0.address.value)" } ?? "")
   }
 }

@@ -42,7 +42,7 @@ extension PortTable.Entry {
       service.existingUnit != nil || service.isFilesOnly
       ? .host : port.isBoundByProfile ? .declaration : .service
     self.init(
-      PortSet.Member(transport: port.transport.rawValue, numbers: port.range.numbers),
+      PortSet.Member(port),
       callers: node.callers(of: port), service: service.name.value.description,
       isFiltered: node.enforcement(of: port) == .firewall && !(port.isForClients && port.network == nil),
       lifetime: lifetime)

@@ -10,23 +10,8 @@ public import NodeDescriptions
 public final class UserModuleChanges {
   private typealias Option = UserModules.Option
 
-  /// The node on one side of the comparison.
-  public struct Side {
-    /// The node's name in that side's `fleet.json`.
-    let name: String
-    let description: NodeDescription
-    /// The files, under the paths that they have with the node's next name.
-    let files: ComparedFiles
-
-    public init(name: String, description: NodeDescription, files: ComparedFiles) {
-      self.name = name
-      self.description = description
-      self.files = files
-    }
-  }
-
-  private let formerSide: Side
-  private let nextSide: Side
+  private let formerSide: NodeVersion
+  private let nextSide: NodeVersion
 
   private lazy var former: UserModules = UserModules(
     formerSide.description.userModules, among: formerSide.files, directory: directory)
@@ -43,7 +28,7 @@ public final class UserModuleChanges {
   private var isComplete: Bool { former.isComplete && next.isComplete }
 
   /// Returns `nil` if the node has no module of the user's on either side.
-  public init?(from former: Side, to next: Side) {
+  public init?(from former: NodeVersion, to next: NodeVersion) {
     guard !former.description.userModules.isEmpty || !next.description.userModules.isEmpty else { return nil }
     formerSide = former
     nextSide = next
