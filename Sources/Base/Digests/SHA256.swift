@@ -50,17 +50,19 @@ public struct SHA256Digest: Hashable, Comparable, Sendable, CustomStringConverti
   /// 64 lower-case hexadecimal digits.
   public var description: String {
     var text: [UInt8] = []
-    text.reserveCapacity(64)
     write(to: &text)
     return String(decoding: text, as: UTF8.self)
   }
 
   /// Appends the digits of `description`.
   func write(to text: inout [UInt8]) {
-    for word in [words.0, words.1, words.2, words.3] {
-      for shift in stride(from: 60, through: 0, by: -4) {
-        let digit = UInt8(truncatingIfNeeded: word >> shift & 15)
-        text.append(digit + (digit < 10 ? UInt8(ascii: "0") : UInt8(ascii: "a") - 10))
+    let start = text.count
+    text.append(contentsOf: repeatElement(0, count: 64))
+    var digits = text.mutableSpan
+    for (index, word) in [words.0, words.1, words.2, words.3].enumerated() {
+      for place in 0..<16 {
+        let digit = UInt8(truncatingIfNeeded: word &>> UInt64(60 - 4 * place)) & 15
+        digits[start + 16 * index + place] = digit + (digit < 10 ? UInt8(ascii: "0") : UInt8(ascii: "a") - 10)
       }
     }
   }

@@ -30,7 +30,10 @@ public enum JSONValue: Hashable, Sendable {
 
   /// An object of the members that have a value, in this order.
   public static func object(_ members: KeyValuePairs<String, JSONValue?>) -> JSONValue {
-    .object(members.compactMap { key, value in value.map { Member(key, $0) } })
+    var present: [Member] = []
+    present.reserveCapacity(members.count)
+    for case (let key, let value?) in members { present.append(Member(key, value)) }
+    return .object(present)
   }
 
   /// An array of strings.

@@ -2,6 +2,7 @@ extension JSONValue {
   /// The shortest text: no space, no line feed.
   public var compact: [UInt8] {
     var writer = JSONWriter(isIndented: false)
+    writer.bytes.reserveCapacity(512)
     writer.write(self, depth: 0)
     return writer.bytes
   }
@@ -83,14 +84,16 @@ struct JSONWriter {
   /// forms where there are some.
   private mutating func write(_ text: String) {
     bytes.append(UInt8(ascii: "\""))
-    // Hardly any text has something to escape, and bytes are quicker to look through than a text.
-    let start = bytes.count
-    bytes += text.utf8
-    if bytes[start...].contains(where: { $0 < 0x20 || $0 == UInt8(ascii: "\"") || $0 == UInt8(ascii: "\\") })
-    {
-      bytes.removeLast(bytes.count - start)
-      writeEscaped(text)
+    // Hardly any text has something to escape, and bytes in place are quicker to look through and to copy.
+    var text = text
+    let isWritten = text.withUTF8 { source in
+      let isPlain = unsafe source.allSatisfy {
+        $0 >= 0x20 && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\")
+      }
+      if isPlain { unsafe bytes.append(contentsOf: source) }
+      return isPlain
     }
+    if !isWritten { writeEscaped(text) }
     bytes.append(UInt8(ascii: "\""))
   }
 

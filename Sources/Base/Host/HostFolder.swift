@@ -1,4 +1,5 @@
 private import CHost
+internal import Diagnostics
 
 /// An open folder. The names given to it are single parts (EINVAL otherwise), so nothing outside it
 /// can be reached, and it stays the same folder whatever its path becomes.
@@ -281,7 +282,8 @@ public struct HostFolder: ~Copyable, Sendable {
 
   /// The name, when it is a single part.
   private func part(_ name: String, _ operation: String) throws(HostError) -> String {
-    guard !name.isEmpty, name != ".", name != "..", !name.utf8.contains(UInt8(ascii: "/")) else {
+    guard !name.isEmpty, name != ".", name != "..", !name.containsByte(where: { $0 == UInt8(ascii: "/") })
+    else {
       throw HostError(operation: operation, path: path + "/" + name, errno: linux_EINVAL)
     }
     return name

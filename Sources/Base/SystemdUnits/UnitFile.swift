@@ -77,9 +77,9 @@ public struct UnitFile: Sendable {
       bytes += "[\(section.name)]\n".utf8
       for directive in section.directives {
         if let rule = directive.ignoredRule { bytes += "# imagegen: ignore[\(rule)]\n".utf8 }
-        bytes += directive.key.utf8
+        bytes.append(text: directive.key)
         bytes.append(UInt8(ascii: "="))
-        bytes += directive.value.utf8
+        bytes.append(text: directive.value)
         bytes.append(10)
       }
     }

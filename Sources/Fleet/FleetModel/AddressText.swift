@@ -1,3 +1,5 @@
+internal import Diagnostics
+
 extension IPAddress: CustomStringConvertible {
   /// Reads dotted decimal or RFC 4291 text; zones, leading zeros and port numbers are refused.
   public init?(_ text: String) {
@@ -18,7 +20,13 @@ extension IPAddress: CustomStringConvertible {
   public var description: String {
     switch self {
     case .v4(let bits):
-      return [24, 16, 8, 0].map { String(bits >> UInt32($0) & 255) }.joined(separator: ".")
+      var text: [UInt8] = []
+      text.reserveCapacity(16)
+      for shift in stride(from: 24, through: 0, by: -8) {
+        if !text.isEmpty { text.append(UInt8(ascii: ".")) }
+        text.append(decimal: Int(bits >> shift & 255))
+      }
+      return String(decoding: text, as: UTF8.self)
     case .v6(let high, let low):
       let groups = [high, low].flatMap { half in
         [48, 32, 16, 0].map { UInt16(truncatingIfNeeded: half >> UInt64($0)) }

@@ -16,7 +16,7 @@ extension NodeModules {
     report.merge(SystemPathCheck(node: node, units: units, contents: contents).report)
     report.merge(OwnModuleCheck(self).report)
     report.merge(network.findings)
-    _ = Programs(of: node, &report)
+    report.merge(nodeServices.programFindings)
     for unit in units where !UnitOptions.canExpress(unit) {
       report.add(
         Diagnostic(

@@ -40,8 +40,10 @@ public final class NodeModules {
   /// The modules of the system itself, with their file names.
   private(set) lazy var systemModules: [(fileName: String, module: NixExpression)] = makeSystemModules()
 
+  private(set) lazy var nodeServices: NodeServices = NodeServices(node, contents: contents)
+
   private(set) lazy var services: ServicesModule = ServicesModule(
-    node, among: fleet.map(shared.words) ?? RosterWords(), units: units,
+    nodeServices, among: fleet.map(shared.words) ?? RosterWords(), units: units,
     contents: contents, shared: shared)
 
   var selection: ModuleSelection {

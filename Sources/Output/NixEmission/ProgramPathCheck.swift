@@ -13,7 +13,8 @@ struct ProgramPathCheck {
   static func report(on node: Node, units: [UnitFile]) -> Report {
     var check = ProgramPathCheck(node)
     for section in units.lazy.flatMap(\.sections) {
-      for directive in section.directives where isCommand(directive.key) {
+      for index in section.directives.indices where isCommand(section.directives[index].key) {
+        let directive = section.directives[index]
         for command in ExecCommand.parse(directive.value).commands {
           check.examine(command.program, at: directive.origin.span)
         }

@@ -1,3 +1,5 @@
+internal import Diagnostics
+
 /// An SVG document that grows by elements. What comes from units and profiles goes in as text and is
 /// escaped; markup goes in only as a literal. Nothing in it runs, and nothing is fetched.
 struct SVGText {
@@ -23,22 +25,21 @@ struct SVGText {
 
   /// Adds text.
   mutating func text(_ text: String) {
-    for byte in text.utf8 {
+    bytes.append(text: text) { byte in
       switch byte {
-      case UInt8(ascii: "&"): markup("&amp;")
-      case UInt8(ascii: "<"): markup("&lt;")
-      case UInt8(ascii: ">"): markup("&gt;")
-      case UInt8(ascii: "\""): markup("&quot;")
-      case UInt8(ascii: "\n"): bytes.append(byte)
+      case UInt8(ascii: "&"): "&amp;"
+      case UInt8(ascii: "<"): "&lt;"
+      case UInt8(ascii: ">"): "&gt;"
+      case UInt8(ascii: "\""): "&quot;"
       // Control characters are no characters of XML (XML 1.0, 2.2); a visible sign stands for them.
-      case 0..<32, 127: bytes += "\u{fffd}".utf8
-      default: bytes.append(byte)
+      case 0..<10, 11..<32, 127: "\u{fffd}"
+      default: nil
       }
     }
   }
 
   /// Adds a whole number.
-  mutating func number(_ number: Int) { bytes += String(number).utf8 }
+  mutating func number(_ number: Int) { bytes.append(decimal: number) }
 
   /// Adds a length in pixels, to the tenth: the same digits on every machine.
   mutating func number(_ number: Double) {

@@ -11,8 +11,9 @@ struct UnitShape: Hashable, Sendable {
 
   init(_ units: [UnitFile]) {
     var bytes: [UInt8] = []
+    bytes.reserveCapacity(2048 * units.count)
     func add(_ part: String, end: UInt8) {
-      bytes += part.utf8
+      bytes.append(text: part)
       bytes.append(end)
     }
     for unit in units {

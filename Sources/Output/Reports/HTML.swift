@@ -1,3 +1,5 @@
+internal import Diagnostics
+
 /// An HTML text that grows by elements. What comes from a profile goes in as text and is escaped;
 /// markup goes in only as a literal.
 struct HTML {
@@ -12,15 +14,15 @@ struct HTML {
 
   /// Adds text.
   mutating func text(_ text: String) {
-    for byte in text.utf8 {
+    bytes.append(text: text) { byte in
       switch byte {
-      case UInt8(ascii: "&"): bytes += "&amp;".utf8
-      case UInt8(ascii: "<"): bytes += "&lt;".utf8
-      case UInt8(ascii: ">"): bytes += "&gt;".utf8
-      case UInt8(ascii: "\""): bytes += "&quot;".utf8
+      case UInt8(ascii: "&"): "&amp;"
+      case UInt8(ascii: "<"): "&lt;"
+      case UInt8(ascii: ">"): "&gt;"
+      case UInt8(ascii: "\""): "&quot;"
       // Control characters are no text of HTML; a visible sign stands for them.
-      case 0..<9, 11..<32, 127: bytes += "\u{fffd}".utf8
-      default: bytes.append(byte)
+      case 0..<9, 11..<32, 127: "\u{fffd}"
+      default: nil
       }
     }
   }

@@ -126,7 +126,11 @@ private struct UnitRows {
 
   private func seconds(_ key: String, in unit: UnitFile) -> Int {
     func lastValue(in section: String) -> String? {
-      unit.directives(in: section).last { $0.key == key || $0.key == "TimeoutSec" }?.value
+      let directives = unit.directives(in: section)
+      let index = directives.indices.last {
+        directives[$0].key.hasPrefix("Timeout") && [key, "TimeoutSec"].contains(directives[$0].key)
+      }
+      return index.map { directives[$0].value }
     }
     guard let value = lastValue(in: NodeUnits.installerSection) ?? lastValue(in: "Service") else {
       return Self.standardTimeout

@@ -30,7 +30,8 @@ import Testing
     var report = Report()
     let plan = try #require(DiskPlanner.plan(Fixture.disk).value)
     var services = ServicesModule(
-      node, units: Fixture.units, contents: Fixture.contents, shared: SharedServices())
+      NodeServices(node, contents: Fixture.contents), units: Fixture.units, contents: Fixture.contents,
+      shared: SharedServices())
     let trees = [
       ConfigurationModule(node, plan: plan).expression,
       HardwareModule(node, plan: plan).expression,

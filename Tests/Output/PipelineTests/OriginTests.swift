@@ -46,7 +46,8 @@ import Testing
       let units = try ProjectFleet.units(of: node)
       let disk = try #require(node.disk)
       let plan = try #require(DiskPlanner.plan(disk).value)
-      var services = ServicesModule(node, units: units, contents: [:], shared: SharedServices())
+      var services = ServicesModule(
+        NodeServices(node, contents: [:]), units: units, contents: [:], shared: SharedServices())
       let modules: [(String, NixExpression)] = [
         ("configuration", ConfigurationModule(node, plan: plan).expression),
         ("hardware", HardwareModule(node, plan: plan).expression),

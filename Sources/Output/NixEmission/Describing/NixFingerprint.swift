@@ -1,3 +1,4 @@
+internal import Diagnostics
 internal import Digests
 
 /// Collects Nix expressions for a digest that changes with their meaning, and not with their layout or comments.
@@ -6,7 +7,10 @@ struct NixFingerprint {
   private let values: NodeValues
   private var bytes: [UInt8] = []
 
-  init(filling values: NodeValues = NodeValues()) { self.values = values }
+  init(filling values: NodeValues = NodeValues()) {
+    self.values = values
+    bytes.reserveCapacity(512)
+  }
 
   var digest: SHA256Digest { SHA256.digest(of: bytes) }
 
@@ -56,7 +60,7 @@ struct NixFingerprint {
     add(tag: tag)
     for part in parts {
       if let text = values.text(of: part) {
-        bytes += text.utf8
+        bytes.append(text: text)
       } else if case .interpolation(let inner) = part {
         add([inner], tag: "$")
       }
@@ -67,7 +71,7 @@ struct NixFingerprint {
   private mutating func add(names: [String], tag: Unicode.Scalar = "=") {
     for name in names {
       add(tag: tag)
-      bytes += name.utf8
+      bytes.append(text: name)
     }
   }
 

@@ -25,6 +25,8 @@ struct NodeServices {
 
   @Indirect private(set) var node: Node
   let programs: Programs
+  /// What is wrong with the programs.
+  let programFindings: Report
   /// The unit files of the first-boot steps.
   let steps: [String]
   /// The paths of all services' files, also of those without a content.
@@ -33,10 +35,10 @@ struct NodeServices {
   private let inputs: ServiceInputs
 
   init(_ node: Node, contents: [TargetPath: [UInt8]]) {
-    // `NodeModules.findings` reports what is wrong with the programs.
     var report = Report()
     self.node = node
     programs = Programs(of: node, &report)
+    programFindings = report
     steps = NodeUnits.steps(on: node)
     inputs = ServiceInputs(node)
     for service in node.services {

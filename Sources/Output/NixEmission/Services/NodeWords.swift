@@ -4,6 +4,8 @@ internal import FleetModel
 /// The names and addresses of all nodes of a fleet.
 struct RosterWords: Sendable {
   fileprivate var all: Set<String> = []
+  /// The bytes with which those words begin.
+  fileprivate var initials: [UInt8] = []
   private var byNode: [Name: NodeValues] = [:]
   private var runners: [Name: Int] = [:]
 
@@ -21,6 +23,7 @@ struct RosterWords: Sendable {
       all.formUnion(entries.map(\.value))
       for service in entry.services { runners[service, default: 0] += 1 }
     }
+    initials = Array(Set(all.compactMap(\.utf8.first)))
   }
 
   /// None for a node that has no service in common with another.
@@ -79,7 +82,10 @@ struct NodeWords {
   func template(of text: [UInt8], escapes: Bool) -> [UInt8] {
     var result: [UInt8] = []
     func copy(_ piece: ArraySlice<UInt8>) {
-      guard escapes else { return result += piece }
+      guard escapes else {
+        result += piece
+        return
+      }
       result += piece.split(separator: 64, omittingEmptySubsequences: false)
         .joined(separator: Array("@\(NodeValues.sign.key)@".utf8))
     }
@@ -135,7 +141,7 @@ struct NodeWords {
   }
 
   private func beginsWithPeer(_ text: ArraySlice<UInt8>) -> Bool {
-    guard let first = text.first, Self.isLetter(first) else { return false }
+    guard let first = text.first, Self.isLetter(first), roster.initials.contains(first) else { return false }
     // Inside a name, an IPv4 address and an IPv6 address.
     return "-.:".utf8.contains { sign in
       let word: ArraySlice<UInt8> = text.prefix { Self.isLetter($0) || $0 == sign }

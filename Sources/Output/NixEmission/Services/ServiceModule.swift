@@ -25,15 +25,16 @@ struct ServiceModule {
     // Most of a unit is its sandbox, which is printed once for all nodes.
     guard var key = NixEmission.file(outline, at: path, origin, &report)?.inlineBytes
     else { return nil }
-    key += path.utf8
+    key.reserveCapacity(key.count + 2048 * units.count)
+    key.append(text: path)
     for unit in units {
-      key += unit.name.utf8
+      key.append(text: unit.name)
       for section in unit.sections {
-        key += section.name.utf8
+        key.append(text: section.name)
         for directive in section.directives {
-          key += directive.key.utf8
+          key.append(text: directive.key)
           key.append(UInt8(ascii: "="))
-          if !directive.namesNode { key += directive.value.utf8 }
+          if !directive.namesNode { key.append(text: directive.value) }
           key.append(10)
         }
       }

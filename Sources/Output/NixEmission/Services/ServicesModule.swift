@@ -24,11 +24,12 @@ struct ServicesModule {
   var node: Node { all.node }
 
   init(
-    _ node: Node, among roster: RosterWords = RosterWords(), units: [UnitFile],
+    _ all: NodeServices, among roster: RosterWords = RosterWords(), units: [UnitFile],
     contents: [TargetPath: [UInt8]],
     shared: SharedServices
   ) {
-    all = NodeServices(node, contents: contents)
+    let node = all.node
+    self.all = all
     self.shared = shared
     restore = RestoreOptions(all, units: units)
     steps = TargetPath(NodeUnits.firstBootFile).flatMap { contents[$0] }

@@ -33,6 +33,7 @@ public struct NixPrinter {
   /// Throws where a text in it has a NUL, which Nix takes for the end of the file.
   public static func text(of expression: NixExpression) throws(NixTextError) -> [UInt8] {
     var printer = NixPrinter()
+    printer.bytes.reserveCapacity(4096)
     printer.write(expression, depth: 0)
     if let origin = printer.failure { throw NixTextError(origin: origin) }
     printer.bytes.append(10)
@@ -346,7 +347,7 @@ public struct NixPrinter {
     return false
   }
 
-  private mutating func put(_ text: String) { bytes += text.utf8 }
+  private mutating func put(_ text: String) { bytes.append(text: text) }
 
   private mutating func breakLine(_ depth: Int) {
     bytes.append(10)
@@ -355,6 +356,6 @@ public struct NixPrinter {
   }
 
   private mutating func refuseNUL(_ text: String) {
-    if failure == nil, text.utf8.contains(0) { failure = origin }
+    if failure == nil, text.containsByte(where: { $0 == 0 }) { failure = origin }
   }
 }

@@ -1,3 +1,5 @@
+internal import Diagnostics
+
 /// The spelling of strings, identifiers and numbers (Nix manual, "Values" and "Identifiers").
 enum NixText {
   /// The words that are no identifiers though they look like some; `or` is one in places.
@@ -7,21 +9,23 @@ enum NixText {
 
   /// Whether it may stand as an attribute or variable without quotes.
   static func isIdentifier(_ text: String) -> Bool {
-    var isFirst = true
-    for byte in text.utf8 {
-      switch byte {
-      case 65...90, 97...122, 95: break
-      case 48...57, 45, 39: if isFirst { return false }
-      default: return false
-      }
-      isFirst = false
-    }
-    return !isFirst && (text.utf8.count > 7 || !keywords.contains(text))
+    guard let first = text.utf8.first, isInitial(first) else { return false }
+    let hasOtherByte = text.containsByte { !isInitial($0) && !(48...57).contains($0) && $0 != 45 && $0 != 39 }
+    return !hasOtherByte && (text.utf8.count > 7 || !keywords.contains(text))
+  }
+
+  /// Returns whether the byte is a letter or an underscore.
+  private static func isInitial(_ byte: UInt8) -> Bool {
+    (97...122).contains(byte) || (65...90).contains(byte) || byte == 95
   }
 
   /// Writes the inside of `"…"`. Line feeds and carriage returns are escaped as well: unescaped, Nix
   /// reads CR LF as LF.
   static func appendEscaped(_ text: String, to output: inout [UInt8]) {
+    let needsEscapes = text.containsByte {
+      $0 < 32 || $0 == UInt8(ascii: "\"") || $0 == UInt8(ascii: "\\") || $0 == UInt8(ascii: "$")
+    }
+    guard needsEscapes else { return output.append(text: text) }
     var isDollar = false
     for byte in text.utf8 {
       switch byte {
@@ -79,7 +83,10 @@ enum NixText {
 
   /// Writes the inside of a line of `''…''`.
   static func appendLine(_ line: ArraySlice<UInt8>, to output: inout [UInt8]) {
-    guard line.contains(UInt8(ascii: "$")) else { return output += line }
+    guard line.contains(UInt8(ascii: "$")) else {
+      output += line
+      return
+    }
     var previous: UInt8 = 0
     for byte in line {
       if byte == UInt8(ascii: "{"), previous == UInt8(ascii: "$") {

@@ -16,7 +16,9 @@ enum SystemFileMeaning {
 
   /// Returns `nil` for a path that only services read.
   static func meaning(of path: String) -> ChangeMeaning? {
-    let contains = { (systemPath: String) in path == systemPath || path.hasPrefix(systemPath + "/") }
+    let contains = { (systemPath: String) in
+      path.hasPrefix(systemPath) && (path == systemPath || path.hasPrefix(systemPath + "/"))
+    }
     if accessPaths.contains(where: contains) || path.hasSuffix("/.ssh/authorized_keys") {
       return ChangeMeaning(.port, "\(path) may change who can reach the node, log in or become root")
     }

@@ -59,7 +59,11 @@ enum ParentComponents {
   /// Returns whether the text contains `..`. This runs for most settings, so it avoids the slow generic search.
   private static func hasConsecutiveDots(_ text: String) -> Bool {
     let dot = UInt8(ascii: ".")
-    return zip(text.utf8, text.utf8.dropFirst()).contains { $0 == dot && $1 == dot }
+    var previous: UInt8 = 0
+    return text.containsByte { byte in
+      defer { previous = byte }
+      return byte == dot && previous == dot
+    }
   }
 
   /// Returns whether a text such as `-/srv/a:/srv/b` has an absolute path with `..`. SY015 reports relative paths.
