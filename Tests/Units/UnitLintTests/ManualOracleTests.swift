@@ -69,7 +69,7 @@ import UnitGraphs
     ),
     ("Service", "Delegate", ["cpu,memory", "cpu memory", "yes"]),
     ("Service", "BusName", ["web", "org.web", "org.1web", "org.a-b.C_d"]),
-    ("Service", "SocketBindDeny", ["any", "tcp:80", "ipv6:udp:1-9", "tcp:0", "sctp"]),
+    ("Service", "SocketBindDeny", ["any", "tcp:80", "ipv6:udp:1-9", "tcp:65536", "sctp"]),
     ("Service", "LimitCPU", ["1min", "10:20", "25%"]), ("Service", "LimitNICE", ["-20", "+19", "40", "41"]),
     ("Service", "CoredumpFilter", ["all", "0x33", "none"]),
     ("Service", "LogExtraFields", ["A=1 B=2", "a=1"]),

@@ -1,4 +1,4 @@
-internal import UnitLint
+internal import SystemdUnits
 
 /// The sections and keys of .network, .netdev and .link files in each version of systemd.
 struct NetworkCatalogue: Sendable {

@@ -1,5 +1,3 @@
-internal import UnitLint
-
 /// A mistake in a value for networkd that `SampledGrammar` cannot detect.
 struct NetworkValueMistake {
   /// No interface can have these names, because each has a directory of its name in /proc/sys/net/ipv4/conf.

@@ -1,4 +1,5 @@
 internal import FleetModel
+internal import SystemdUnits
 
 /// The keys at the top of `services/NAME.yaml`.
 enum ServiceKeys {
@@ -179,7 +180,7 @@ enum ServiceKeys {
     example: "{preset: network-daemon}")
 
   static let limits: Field = .init(
-    "limits", type: .map(key: Grammar.choice(ResourceLimit.names), value: .scalar(ResourceLimit.grammar)),
+    "limits", type: .map(key: Grammar.choice(ProcessLimit.names), value: .scalar(ProcessLimit.grammar)),
     summary: "Resource limits, as in the Limit…= directives.", example: "{nofile: 65536}")
 
   static let files: Field = .init(

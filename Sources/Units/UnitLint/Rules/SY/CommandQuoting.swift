@@ -18,9 +18,12 @@ enum CommandQuoting {
     example: "[Service]\nExecStart=/bin/grep a\\.b /srv/list",
     instead: "[Service]\nExecStart=/bin/grep a\\\\.b /srv/list")
 
+  /// The kinds of list in which no valid name has a quote.
+  private static let listsOfNames: [DirectiveKind] = [.archs, .families, .namespaces, .syscalls]
+
   static let unitRule = UnitRule(
     rule, splits: [escape], traits: [.restsOnKeptWords, .restsOnContinuedLines],
-    .values(of: [.exec, .environ, .paths, .bindPaths, .url, .units, .other]) { item, report in
+    .values(of: [.exec, .environ, .paths, .bindPaths, .url, .units, .other] + listsOfNames) { item, report in
       guard let kind = item.setting.kind,
         item.setting.value.utf8.contains(where: {
           $0 == UInt8(ascii: "\\") || $0 == UInt8(ascii: "'") || $0 == UInt8(ascii: "\"")
@@ -57,10 +60,11 @@ enum CommandQuoting {
     })
 
   private static func checkList(_ item: SettingCase, _ report: inout Report) {
-    let shapes = item.grammar?.shapes ?? []
+    guard let kind = item.setting.kind else { return }
+    let isInstallList = item.setting.section == .install && kind == .units
     guard
-      item.setting.kind == .url || item.setting.section == .install && item.setting.kind == .units
-        || shapes.isSuperset(of: [.quoted, .spaces]) && !shapes.contains(.unclosed),
+      kind == .url || isInstallList || listsOfNames.contains(kind)
+        || item.vocabulary?.requiresClosedQuotes == true,
       case .unbalancedQuote(let at)? = UnitWords.split(item.maskedValue, .paths).problems.last
     else { return }
     report.add(item.atValue(rule, "unclosed quote", at..<at + 1, help: "close it, or remove it"))

@@ -51,7 +51,7 @@ enum ParentComponents {
     case .path, .file, .input, .output:
       // The source of a mount is passed to mount(8) as it is.
       setting.name != "What" || setting.section != .mount
-    case .condition: NamedValues.isConditionOnPath(setting.name)
+    case .condition: setting.directive.flatMap(DirectiveSyntax.of)?.isPathCondition == true
     default: singlePathDirectives.contains(setting.name)
     }
   }

@@ -14,7 +14,7 @@ enum RelativePaths {
 
   static let unitRule = UnitRule(
     rule, traits: [.judgesValue],
-    .values(of: [.path, .file, .paths, .bindPaths, .other, .output]) { item, report in
+    .values(of: [.path, .file, .paths, .bindPaths, .other, .input, .output]) { item, report in
       guard let kind = item.setting.kind, !item.setting.value.isEmpty else { return }
       switch kind {
       case .path where item.setting.name != "ExecSearchPath", .file: checkOne(item, &report)
@@ -22,7 +22,7 @@ enum RelativePaths {
       case .other:
         if item.setting.key == .workingDirectory { checkOne(item, &report) }
         if item.setting.key == .temporaryFileSystem { checkList(item, isBinding: true, &report) }
-      case .output: checkOutput(item, &report)
+      case .input, .output: checkStream(item, &report)
       default: break
       }
     })
@@ -33,9 +33,11 @@ enum RelativePaths {
       value.removeFirst()
     }
     if item.setting.key == .workingDirectory, value == "~" { return }
-    guard isRelative(value), !(item.setting.name == "What" && value.contains("=")) else { return }
+    guard ValueReading.isRelativePath(value), !(item.setting.name == "What" && value.contains("=")) else {
+      return
+    }
     let unquoted = value.utf8.count > 2 ? String(value.dropFirst().dropLast()) : ""
-    let isQuoted = value.hasPrefix("\"") && value.hasSuffix("\"") && !isRelative(unquoted)
+    let isQuoted = value.hasPrefix("\"") && value.hasSuffix("\"") && !ValueReading.isRelativePath(unquoted)
     let end = item.setting.value.utf8.count
     let range = end - value.utf8.count..<end
     report.add(
@@ -52,7 +54,7 @@ enum RelativePaths {
       let parts =
         isBinding ? path.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false) : [path]
       let named = item.setting.key == .temporaryFileSystem ? parts.prefix(1) : parts.prefix(2)
-      for part in named where !part.isEmpty && isRelative(String(part)) {
+      for part in named where !part.isEmpty && ValueReading.isRelativePath(String(part)) {
         report.add(
           item.atValue(
             rule, "systemd ignores '\(part)', which is not an absolute path", word.range,
@@ -61,18 +63,14 @@ enum RelativePaths {
     }
   }
 
-  private static func checkOutput(_ item: SettingCase, _ report: inout Report) {
+  private static func checkStream(_ item: SettingCase, _ report: inout Report) {
     let value = item.setting.value
     guard let prefix = ["file:", "append:", "truncate:"].first(where: { value.hasPrefix($0) }) else { return }
     let path = String(value.dropFirst(prefix.utf8.count))
-    guard isRelative(path) else { return }
+    guard ValueReading.isRelativePath(path) else { return }
     report.add(
       item.atValue(
         rule, "'\(path)' is not an absolute path", prefix.utf8.count..<value.utf8.count, help: advice(path)))
-  }
-
-  private static func isRelative(_ path: String) -> Bool {
-    path.utf8.first != UInt8(ascii: "/") && path.utf8.first != UInt8(ascii: "%")
   }
 
   private static func advice(_ path: String) -> String {

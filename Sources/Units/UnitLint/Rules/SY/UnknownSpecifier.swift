@@ -5,7 +5,10 @@ import SystemdUnits
 public enum UnknownSpecifier {
   public static let rule = Rule(
     "SY018", "unknown-specifier", .error,
-    finds: "A `%` followed by a digit, as in a URL, or by a letter that is not a specifier.",
+    finds: """
+      A `%` followed by a digit, as in a URL, or by a letter that is not a specifier, and a specifier that cannot be \
+      part of a unit's name.
+      """,
     why: "systemd refuses a service whose command line contains one, and ignores other settings with one.",
     example: "[Service]\nExecStart=/bin/curl -w %Q",
     instead: "[Service]\nExecStart=/bin/curl -w %%Q")
@@ -37,6 +40,7 @@ public enum UnknownSpecifier {
             offset..<offset + 1, by: "%%", mayBePlaceholder || hasSpecifier ? .unsafe : item.setting.mending))
         report.add(finding)
       }
+      for finding in SpecifiersInUnitNames.findings(in: item) { report.add(finding) }
     })
 
   /// Returns whether an offset is behind the colon of a word such as `/var:ro`.
@@ -56,9 +60,9 @@ public enum UnknownSpecifier {
 }
 
 extension SettingCase {
-  /// The samples do not show that of a stream's file.
+  /// Whether the targeted version of systemd expands specifiers in the value.
   var expandsSpecifiers: Bool {
-    grammar.map { $0.shapes.contains(.expands) || setting.kind == .output || setting.kind == .input }
+    syntax?.expandsSpecifiers(in: context.settings.systemdVersion)
       ?? (setting.kind?.expandsSpecifiers == true)
   }
 }

@@ -154,7 +154,7 @@ enum ValueShapes {
     empty,
     .setting { item, report in
       guard item.setting.value.isEmpty, item.setting.kind != nil,
-        item.grammar?.shapes.contains(.empty) == false
+        item.vocabulary?.acceptsEmptyValue == false
       else { return }
       let finding = item.atName(
         empty, "\(item.setting.name)= cannot be empty; this line has no effect",

@@ -1,13 +1,14 @@
-/// What a key takes in each version of systemd, as a generated table has it.
-public struct SampledKey: Sendable {
-  /// The grammar from each version on; `nil` from the first that no longer has the key.
-  public let steps: [(since: Int, grammar: SampledGrammar?)]
+internal import SystemdUnits
 
-  public func grammar(in version: Int) -> SampledGrammar? { steps.last { $0.since <= version }?.grammar }
+/// What a key takes in each version of systemd, as a generated table has it.
+struct SampledKey: Sendable {
+  /// The grammar from each version on; `nil` from the first that no longer has the key.
+  let steps: [(since: Int, grammar: SampledGrammar?)]
+
+  func grammar(in version: Int) -> SampledGrammar? { steps.last { $0.since <= version }?.grammar }
 
   /// The rows of a table of keys: the words that each starts with, and its keys by name.
-  public static func rows(of keys: String, grammars: String) -> [(head: [String], keys: [String: SampledKey])]
-  {
+  static func rows(of keys: String, grammars: String) -> [(head: [String], keys: [String: SampledKey])] {
     let known: [SampledGrammar] = tableRows(grammars).map { SampledGrammar($0.dropFirst()) }
     return tableRows(keys).map { row in
       let head: [String] = Array(row.prefix { !$0.utf8.contains(UInt8(ascii: "=")) })
@@ -23,14 +24,4 @@ public struct SampledKey: Sendable {
       return (head, keys)
     }
   }
-}
-
-/// The rows of a generated table, each as its words. An indented line continues a row.
-public func tableRows(_ table: String) -> [[String]] {
-  var rows: [[String]] = []
-  for line in table.utf8.split(separator: 0x0a) {
-    let words: [String] = line.split(separator: 0x20).map { String(Substring($0)) }
-    if line.first == 0x20, !rows.isEmpty { rows[rows.count - 1] += words } else { rows.append(words) }
-  }
-  return rows
 }

@@ -1,10 +1,10 @@
 internal import SystemdUnits
 
-/// What a key of networkd or a directive takes, as samples have shown. A value that is like none of the samples, such as
+/// What a key of networkd takes, as samples have shown. A value that is like none of the samples, such as
 /// `192.0.2.1:53`, passes.
-public struct SampledGrammar: Sendable {
+struct SampledGrammar: Sendable {
   /// The kinds of sample in scripts/tables/value_samples.py.
-  public enum Shape: String, Sendable {
+  enum Shape: String, Sendable {
     case word, boolean, negative, ipv4, ipv6, ipv4Prefix, ipv6Prefix, mac, time, size
     case brokenAddress, brokenPrefix, brokenMAC
     /// A number with any unit.
@@ -23,17 +23,15 @@ public struct SampledGrammar: Sendable {
   }
 
   /// A part of a value that the program drops.
-  public struct Flaw {
-    public let part: Substring
+  struct Flaw {
+    let part: Substring
     /// Set where the form of the value says more than what the key takes.
-    public var help: String?
+    var help: String?
   }
 
-  public private(set) var shapes: Set<Shape> = []
+  private(set) var shapes: Set<Shape> = []
   private(set) var numbers: ClosedRange<Int>?
-  public private(set) var words: [String] = []
-  /// Whether a value is one of a few words, or a list of them.
-  private(set) var isChoice: Bool = false
+  private(set) var words: [String] = []
 
   init(_ row: ArraySlice<String>) {
     for word in row {
@@ -47,29 +45,13 @@ public struct SampledGrammar: Sendable {
         numbers = min(first, numbers?.lowerBound ?? first)...max(last, numbers?.upperBound ?? last)
       }
     }
-    isChoice =
-      (!words.isEmpty || shapes.contains(.boolean)) && (numbers?.upperBound ?? 0 < 2 || words.count > 2)
-      && shapes.isSubset(of: [.boolean, .empty, .spaces, .quoted, .unclosed, .comment])
   }
 
   /// Free text, or a key that systemd no longer reads.
-  public var takesAnything: Bool { shapes.isSuperset(of: [.word, .quantity, .brokenPrefix, .mac, .comment]) }
-
-  /// For a choice.
-  func isChosen(_ value: String) -> Bool {
-    if words.contains(value) || shapes.contains(.boolean) && ValueReading.boolean(value) != nil {
-      return true
-    }
-    if let number = Int(value) { return numbers?.contains(number) == true }
-    if value.hasPrefix("0x") { return numbers?.upperBound ?? 0 > 1 }
-    guard shapes.contains(.spaces) else { return false }
-    let (items, problems) = UnitWords.split(value, .names)
-    return problems.isEmpty
-      && items.allSatisfy { words.contains($0.text) && (!$0.isQuoted || shapes.contains(.quoted)) }
-  }
+  var takesAnything: Bool { shapes.isSuperset(of: [.word, .quantity, .brokenPrefix, .mac, .comment]) }
 
   /// `nil` if the program takes the value, or no sample shows that it does not.
-  public func flaw(in value: String) -> Flaw? {
+  func flaw(in value: String) -> Flaw? {
     if !value.isEmpty, let part = wrongPart(of: value) { return Flaw(part: part) }
     return slip(in: value).map { Flaw(part: $0.part, help: $0.help) }
   }
@@ -256,7 +238,7 @@ public struct SampledGrammar: Sendable {
   }
 
   /// What to write instead.
-  public var help: String {
+  var help: String {
     let names: [(Shape, String)] = [
       (.boolean, "yes, no"), (.word, "a name"), (.ipv4, "an IPv4 address"), (.ipv6, "an IPv6 address"),
       (.ipv4Prefix, "one like 192.0.2.1/24"), (.ipv6Prefix, "one like 2001:db8::1/64"),
@@ -272,8 +254,9 @@ public struct SampledGrammar: Sendable {
       ? "; separate several by commas" : shapes.contains(.spaces) ? "; separate several by spaces" : ""
     return "write " + (choices.isEmpty ? "" : choices.joined(separator: ", ") + " or ") + last + list
   }
-}
 
-extension StringProtocol {
-  public var isDigits: Bool { !isEmpty && utf8.allSatisfy { (0x30...0x39).contains($0) } }
+  /// The words that a person may choose from.
+  var choices: [String] {
+    (shapes.contains(.boolean) && !shapes.contains(.word) ? ["yes", "no"] : []) + words
+  }
 }
