@@ -25,6 +25,22 @@ extension RuleFixture {
         "[Service]\nExecStart=/bin/true\nProtectSystem=yes\nProtectHome=tmpfs\nPrivateTmp=1",
       ],
       fires: ["[Service]\nExecStart=/bin/true\nUMask=0899", "[Service]\nExecStart=/bin/true\nKillSignal=FOO"]),
+    // incompatible-settings
+    RuleFixture(
+      "SY050",
+      nearMisses: [
+        "[Service]\nExecStart=/bin/true\nPAMName=login\nKillMode=mixed",
+        "[Service]\nExecStart=/bin/true\nPAMName=login\nKillMode=process\nPAMName=",
+        "[Service]\nType=oneshot\nExitType=main\nExecStart=/bin/true",
+      ],
+      fires: ["[Service]\nExecStart=/bin/true\nPAMName=login\nKillMode=process"]),
+    // invalid-program-path
+    RuleFixture(
+      "SY051",
+      nearMisses: [
+        "[Service]\nExecStart=%h/bin/serverd $OPTIONS 'a b' /srv/", "[Service]\nExecStart=\"/opt/a b/c\"",
+      ],
+      fires: ["[Service]\nExecStart=/opt/${NAME}/serverd", "[Service]\nExecStart=/opt/serverd/"]),
     // newer-value
     RuleFixture(
       "SY034",

@@ -7,6 +7,7 @@ extension UnitLintRules {
       AbsoluteDirectories.unitRule, BlankAfterBackslash.unitRule, CommandQuoting.unitRule,
       ConditionPaths.unitRule,
       DanglingContinuation.unitRule, DeprecatedDirectives.unitRule, Documentation.unitRule,
+      IncompatibleSettings.unitRule, InvalidProgramPath.unitRule,
       InlineComment.unitRule, LineWithoutEquals.unitRule, MalformedSection.unitRule,
       MalformedSuppression.unitRule, MovedDirective.unitRule, NewerDirective.unitRule,
       ParentComponents.unitRule, RelativePaths.unitRule,
