@@ -4,6 +4,7 @@ A file is refused if its program drops the file, a section, a line or a word of 
 The linter must then report an error, and otherwise none. Tests/Interop/lint-agreement runs this for several versions;
 test_agreement.py runs a sample.
 """
+import contextlib
 import json
 import random
 import re
@@ -14,6 +15,7 @@ from collections import Counter
 from dataclasses import dataclass
 from pathlib import Path
 
+import awkward_values
 import valid_files
 from linter import IMAGEGEN, SYSTEM
 from networkd import GONE
@@ -28,9 +30,13 @@ ROOT = {**SYSTEM, "etc/passwd": SYSTEM["etc/passwd"] + "web:x:33:33::/:/bin/sh\n
 # named like a variable.
 NOT_REFUSED = re.compile(
     r"Command [^$]+ is not executable|Failed to create \S+/start: |not loaded, |is deprecated|is obsolete|[Pp]lease use|"
-    r"legacy directory|Special user|does not match strict|Ignoring unknown escape|has no effect|is unsafe")
+    r"legacy directory|Special user|does not match strict|Ignoring unknown escape|has no effect|is unsafe|"
+    r"lead to race conditions")
 # networkd has no right to create interfaces here, and the files of one run may get the same name by a slip.
 NOT_DROPPED = re.compile("not permitted|Permission denied|too permissive|Enabling GatewayOnLink|was already configured")
+# The least share of the refused files that the linter must report, for units and for all other kinds of file.
+LIMIT_FOR_UNITS = 0.995
+LIMIT_FOR_OTHERS = 0.985
 
 
 def write(top: Path, files: dict[str, str]) -> None:
@@ -97,12 +103,22 @@ def refused_networks(systemd: Systemd, files: dict[str, str]) -> dict[str, str]:
     return by_file([f"{name}: ignored" for name, is_ignored in systemd.programs.ignored(trials).items() if is_ignored]) | refused
 
 
+def create_copied_files(root: Path, text: str) -> None:
+    """A slip can turn the source of a line of tmpfiles.d into any path."""
+    for source in re.findall(r"^C\S*(?: +\S+){5} +/+([^.\n]+)$", text, re.MULTILINE):
+        with contextlib.suppress(OSError):
+            (root / source).parent.mkdir(parents=True, exist_ok=True)
+            (root / source).touch()
+
+
 def refused_columns(systemd: Systemd, files: dict[str, str], program: str, options: list[str]) -> dict[str, str]:
     """The programs only change the temporary root."""
     said = []
     with tempfile.TemporaryDirectory() as root:
         # Without its source, a line that copies is not read to its end.
         write(Path(root), {**ROOT, **files, **{f"usr/share/factory/etc/{name}": "" for name in [*files, "passwd"]}})
+        for text in files.values():
+            create_copied_files(Path(root), text)
         for name in files:
             done = subprocess.run([*systemd.command(f"bin/{program}"), *options, f"--root={root}", f"{root}/{name}"],
                                   capture_output=True, text=True, errors="replace", check=False)
@@ -159,9 +175,22 @@ def compare(kind: str, systemd: Systemd, count: int, seed: int, generator: Gener
         "tmpfiles": lambda: refused_columns(systemd, files, "systemd-tmpfiles", ["--boot", "--clean"]),
         "sysusers": lambda: refused_columns(systemd, files, "systemd-sysusers", ["--dry-run"]),
     }[kind]()
-    ours = errors(systemd, directory, files, helpers)
+    # The time in which the linter proves its fixes grows faster than the number of units in a directory.
+    batches = in_batches(files, 50) if kind == "units" else [files]
+    ours = {name: said for batch in batches for name, said in errors(systemd, directory, batch, helpers).items()}
+    return tally(slipped, theirs, ours)
+
+
+def compare_values(systemd: Systemd) -> Agreement:
+    units = awkward_values.units()
+    files = {unit.name: unit.text for unit in units}
+    theirs = by_file(loading(systemd, files, valid_files.UNIT_HELPERS))
+    return tally(units, theirs, errors(systemd, "systemd/system", files, valid_files.UNIT_HELPERS))
+
+
+def tally(slipped: list[Slipped], theirs: dict[str, str], ours: dict[str, str]) -> Agreement:
     verdicts = [(file, theirs.get(file.name.split(".")[0]), ours.get(file.name.split(".")[0])) for file in slipped]
-    return Agreement(count, sum(bool(said) for _, said, _ in verdicts),
+    return Agreement(len(slipped), sum(bool(said) for _, said, _ in verdicts),
                      [(file, said) for file, said, found in verdicts if said and not found],
                      [(file, found) for file, said, found in verdicts if found and not said])
 
@@ -182,16 +211,17 @@ def errors(systemd: Systemd, directory: str, files: dict[str, str], helpers: dic
 
 def main(systemds: Path, podman: Path, count: int, seed: int) -> bool:
     versions = [Systemd(), *(Systemd(systemds.resolve() / suite / "root") for suite in ("trixie", "sid"))]
-    runs = [(kind, systemd) for kind in ("units", "networkd", "tmpfiles", "sysusers") for systemd in versions]
+    runs = [(kind, systemd) for kind in ("values", "units", "networkd", "tmpfiles", "sysusers") for systemd in versions]
     holds = True
     for kind, systemd in [*runs, ("quadlets", versions[1])]:
-        result = compare(kind, systemd, count, seed, Generator(podman))
+        result = compare_values(systemd) if kind == "values" else compare(kind, systemd, count, seed, Generator(podman))
         for word, rows in ("missed", result.missed), ("false", result.false):
             print("".join(f"{word}: {line}\n" for line in result.listed(rows)), end="")
         name = f"figure: {kind}-{systemd.version}"
         print(f"{name}-refused {result.refused}\n{name}-found-percent {100 * result.share:.1f}\n{name}-false {len(result.false)}")
         print("missed by slip:", dict(Counter(file.slip for file, _ in result.missed)), flush=True)
-        holds = holds and result.share >= 0.985 and not result.false
+        limit = LIMIT_FOR_UNITS if kind in ("values", "units") else LIMIT_FOR_OTHERS
+        holds = holds and result.share >= limit and not result.false
     return holds
 
 
