@@ -25,7 +25,8 @@ class Values(LintCase):
     def test_the_help_describes_what_the_directive_takes(self):
         for line, text in [
             ("BlockIOWeight=5", "write a number from 10 to 1000"), ("IOWeight=0", "write a number from 1 to 10000"),
-            ("TimerSlackNSec=soon", "write a time span such as 50ns or 1ms"), ("CPUWeight=0", "write a number from 1 to 10000 or idle"),
+            ("TimerSlackNSec=soon", "write a time span such as 50ns or 1ms"),
+            ("CPUWeight=0", "write a number from 1 to 10000 or idle"),
             ("LimitCPU=1h:1min", "write a time span such as 30s, infinity, or SOFT:HARD with the lower limit first"),
             ("Restart=allways", "did you mean always?"), ("ExitType=last", "use one of cgroup, main"),
         ]:
@@ -43,7 +44,8 @@ class Values(LintCase):
 
     def test_a_specifier_in_a_mount_point_is_an_error_if_the_name_cannot_match(self):
         for name, codes in ("srv-a.mount", ["SY018"]), ("srv-ahost.mount", []):
-            self.assertEqual(self.found({name: "[Mount]\nWhat=tmpfs\nType=tmpfs\nWhere=/srv/a%H\n"}, "--select", "SY018", "."), codes)
+            self.assertEqual(self.found({name: "[Mount]\nWhat=tmpfs\nType=tmpfs\nWhere=/srv/a%H\n"},
+                                        "--select", "SY018", "."), codes)
 
     def test_a_path_may_start_with_the_placeholder_of_a_build(self):
         for line in "ExecStartPre=%{_bindir}/a", "ExecStartPre=%%PREFIX%%/bin/a", "WorkingDirectory=%app_dir%/a":
