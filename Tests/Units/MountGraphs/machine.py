@@ -82,13 +82,13 @@ def run_manager(manager: list[str], target: str) -> subprocess.CompletedProcess[
     """systemd refuses its test mode to root."""
     return subprocess.run(
         [*manager, "--test", "--system", "--no-pager", f"--unit={target}"],
-        env=ENVIRONMENT, user=NOBODY, group=NOBODY, extra_groups=[], capture_output=True, text=True, check=False)
+        env=ENVIRONMENT, user=NOBODY, group=NOBODY, extra_groups=[], capture_output=True, encoding="utf-8", check=False)
 
 
 def read_dump(dump: str) -> tuple[list[str], list[str], list[tuple[str, str, str]]]:
     """Returns the loaded units, those of them that the tree gives rise to, and the dependencies of the latter."""
     loaded, own, edges = [], [], set()
-    for block in dump.partition("-> By jobs:")[0].split("-> Unit ")[1:]:
+    for block in re.split("(?:->|→) Unit ", dump.partition("-> By jobs:")[0])[1:]:
         name = block.partition(":\n")[0]
         if name == DUMP_TARGET or "Unit Load State: loaded" not in block:
             continue
@@ -101,6 +101,8 @@ def read_dump(dump: str) -> tuple[list[str], list[str], list[tuple[str, str, str
                 edges.add((name, FORWARD[kind], other))
             elif kind in BACKWARD:
                 edges.add((other, BACKWARD[kind], name))
+    if not edges:
+        raise RuntimeError(f"systemd's dump has an unknown format: {dump[:500]}")
     return sorted(loaded), sorted(own), sorted(edges)
 
 
