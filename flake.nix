@@ -22,6 +22,7 @@
         the input `package` is not a tarball of imagegen, which this flake needs.
         Download one from a release, or write one with `scripts/package` on Debian 12, and add this option:
           --override-input package file:///PATH/TO/imagegen-VERSION-linux-x86_64.tar.gz
+        If imagegen is an input of your flake, set `inputs.imagegen.inputs.package.url` to that address instead.
       '';
     in
     {
@@ -41,5 +42,17 @@
         # FOR THE OWNER: `meta.license`.
         meta.mainProgram = "imagegen";
       };
+
+      nixosModules.lint = {
+        # The key lets a configuration import the module more than once.
+        key = "imagegen-lint";
+        _file = ./nix/lint.nix;
+        imports = [ (import ./nix/lint.nix { inherit (self) packages; }) ];
+      };
+
+      # Returns the module's check for a NixOS configuration, whether or not that imports the module.
+      lib.lintCheck =
+        configuration:
+        (configuration.extendModules { modules = [ self.nixosModules.lint ]; }).config.imagegen.lint.check;
     };
 }

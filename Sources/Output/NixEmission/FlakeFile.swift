@@ -106,6 +106,7 @@ struct FlakeFile {
     local.add("toplevel", to: toplevel, origin, startsGroup: true)
     local.add("systemOf", to: systemOf, origin)
     local.add("nodesOf", to: nodesOf, origin)
+    if offersLintChecks { local.add("lintCheckOf", to: lintCheckOf, origin) }
     local.add("checksOf", to: checksOf, origin)
     local.add(
       "netboot",
@@ -175,11 +176,31 @@ struct FlakeFile {
       [.name("systemOf"), .apply(.reference("builtins", "attrNames"), [.reference("fleet", "nodes")])])
   }
 
+  /// Whether the fleet has imagegen's own flake as an input, which provides the lint check.
+  private var offersLintChecks: Bool {
+    fleet.flakeInputs.contains { $0.name.value.description == "imagegen" && $0.isFlake }
+  }
+
+  /// A function from a node's name to the name and the derivation of its lint check.
+  ///
+  /// The check is not a part of the node's system, so that a false finding never stops a deploy.
+  private var lintCheckOf: NixExpression {
+    let configuration = NixExpression.select(
+      .reference("self", "nixosConfigurations"), [.interpolation(.name("name"))], fallback: nil)
+    var check = NixSet()
+    check.add("name", to: .string([.literal("lint-"), .interpolation(.name("name"))]), origin)
+    check.add(
+      "value", to: .apply(.reference("inputs", "imagegen", "lib", "lintCheck"), [configuration]), origin)
+    return .function(.variable("name"), .set(check))
+  }
+
   private var checksOf: NixExpression {
-    .function(
-      .variable("_"),
-      .function(
-        .variable("names"), .apply(.reference("lib", "genAttrs"), [.name("names"), .name("toplevel")])))
+    var checks = NixExpression.apply(.reference("lib", "genAttrs"), [.name("names"), .name("toplevel")])
+    if offersLintChecks {
+      let lintChecks = NixExpression.apply(.name("map"), [.name("lintCheckOf"), .name("names")])
+      checks = .update(.apply(.reference("builtins", "listToAttrs"), [lintChecks]), checks)
+    }
+    return .function(.variable("_"), .function(.variable("names"), checks))
   }
 
   /// What a fleet that outgrows one machine has built by Hydra.

@@ -137,6 +137,26 @@ import Testing
     try tool.remove()
   }
 
+  @Test(.requires(.nix), arguments: [true, false])
+  func `Each node has a lint check if imagegen's flake is an input`(isFlake: Bool) throws {
+    var fleet = self.fleet(of: [Fixture.node(1)])
+    var input = try #require(fleet.inputs[Fixture.name("plasmacloud").value])
+    input.name = Fixture.name("imagegen")
+    input.follows = []
+    input.isFlake = isFlake
+    fleet.inputs[input.name.value] = input
+    fleet.lock = nil
+    for name in fleet.inputs.keys { fleet.inputs[name]?.pin = nil }
+    let files = try #require(NixEmission.fleetFiles(for: fleet, nodes: nodes(1)).value)
+
+    let tool = try NixTool()
+    try write(files, to: tool)
+    let checks = try tool.json(of: Array("(\(Self.probe)).checks.x86_64-linux".utf8))
+    let lintCheck = isFlake ? #""lint-node01":"lint of 1 modules","# : ""
+    #expect(checks == "{" + lintCheck + #""node01":"toplevel of 1 modules"}"#)
+    try tool.remove()
+  }
+
   /// The outputs with stand-ins for the inputs; modules are counted, not evaluated.
   private static let probe = """
     let
@@ -158,8 +178,9 @@ import Testing
         };
       };
       disko.nixosModules.disko = { };
+      imagegen.lib.lintCheck = configuration: "lint of ${toString configuration.modules} modules";
       flake = import ./flake/flake.nix;
-      self = flake.outputs { inherit nixpkgs disko self; };
+      self = flake.outputs { inherit nixpkgs disko imagegen self; };
     in
     removeAttrs self [ "lib" ] // {
       nixosModules = builtins.filter (name: name < "node02") (builtins.attrNames self.nixosModules);
@@ -263,7 +284,9 @@ import Testing
 
   @Test func `The modules are those of the folder nix`() throws {
     let names = try HostFile.list(Repository.root + "/nix").map(\.name).filter { $0.hasSuffix(".nix") }
-    #expect(ModuleTexts.all.map(\.name) == names)
+    // Only imagegen's own flake has these files.
+    let lintFiles = ["lint-definitions.nix", "lint.nix"]
+    #expect(ModuleTexts.all.map(\.name) == names.filter { !lintFiles.contains($0) })
     for module in ModuleTexts.all {
       let file = try HostFile.read(Repository.root + "/nix/" + module.name, limit: 1 << 20)
       #expect(module.text == String(decoding: file, as: UTF8.self), "\(module.name)")
