@@ -82,6 +82,7 @@ nav:
   - Lint:
       - lint/linting.md
       - lint/ci-and-editors.md
+      - lint/nixos.md
       - lint/graphs.md
   - Reference:
       - Commands: reference/commands.md
