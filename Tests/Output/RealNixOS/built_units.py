@@ -36,6 +36,7 @@ DEBIAN_PACKAGES = {
                 "systemd-repart", "systemd-resolved", "systemd-timesyncd", "systemd-tpm", "udev"],
     "util-linux": ["util-linux"],
     "util-linux-lastlog": [],
+    "xfsprogs": ["xfsprogs"],
     "zfs-user": ["zfsutils-linux", "zfs-zed"],
 }
 SERVICE = "[Service]\nType=oneshot\nExecStart=/bin/true\n"
