@@ -23,7 +23,7 @@ enum DefaultDependencies {
     case .target, .slice, .scope: return shutdown
     case .swap: return [(.before, "swap.target")] + umount
     case .automount: return [(.before, "local-fs.target"), (.after, "local-fs-pre.target")] + umount
-    case .mount: return mount(facts) + umount
+    case .mount: return isUser || facts.mount.outlivesSystem ? [] : mount(facts) + umount
     case .device: return []
     }
   }

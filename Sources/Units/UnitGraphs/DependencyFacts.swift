@@ -18,7 +18,7 @@ struct DependencyFacts {
   }
 
   /// A path whose mount must be there first.
-  struct Mount {
+  struct RequiredMount {
     let path: String
     let isRequired: Bool
     let setting: Int32
@@ -29,7 +29,7 @@ struct DependencyFacts {
   var name: UnitName
   var declared: [Declared] = []
   var implied: [Implied] = []
-  var mounts: [Mount] = []
+  var mounts: [RequiredMount] = []
   /// Names behind `WantedBy=` and its like: who is to depend on this unit.
   var installed: [Declared] = []
   var hasDefaultDependencies = true
@@ -52,6 +52,7 @@ struct DependencyFacts {
     var isNetwork = false
     var isNofail = false
     var isMemory = false
+    var outlivesSystem = false
   }
 
   init(name: UnitName) {
@@ -61,7 +62,7 @@ struct DependencyFacts {
 
 extension DependencyFacts {
   /// Reads them from a unit; `name` is an instance's when the unit is its template.
-  init(_ unit: LoadedUnit, as name: UnitName) {
+  init(_ unit: LoadedUnit, as name: UnitName, version: SystemdVersion) {
     self.init(name: name)
     for index in unit.settings.indices {
       guard let key = unit.settings[index].key, unit.isInEffect(index) else { continue }
@@ -81,7 +82,10 @@ extension DependencyFacts {
       }
     }
     hasDefaultDependencies = unit.flag(.defaultDependencies, true)
-    readMounts(unit)
+    readMounts(unit, version: version)
+    if let index = unit.index(of: .slice) {
+      (sliceName, sliceSetting) = (unit.settings[index].value, Int32(index))
+    }
     if name.type != .service { readPaths(unit) }
     switch name.type {
     case .service: readService(unit)
@@ -93,11 +97,13 @@ extension DependencyFacts {
         mounts.append(.init(path: "/var/lib/systemd/timers", isRequired: true, setting: Int32(index)))
       }
     case .path: readTrigger(unit, .unit, standard: "service")
-    case .automount: triggered = (name.withoutType + ".mount", -1)
+    case .automount: readAutomountUnit()
     case .mount:
+      if name.prefix != "-" { readOutputs(unit) }
+      readMountUnit(unit, version: version)
+    case .swap:
       readOutputs(unit)
-      readMountUnit(unit)
-    case .swap: readOutputs(unit)
+      readSwapUnit(unit)
     default: break
     }
   }
@@ -111,8 +117,9 @@ extension DependencyFacts {
     }
   }
 
-  private mutating func readMounts(_ unit: LoadedUnit) {
-    for (key, isRequired) in [(SettingKey.requiresMountsFor, true), (.wantsMountsFor, false)] {
+  private mutating func readMounts(_ unit: LoadedUnit, version: SystemdVersion) {
+    for (key, isRequired) in [(SettingKey.requiresMountsFor, true), (.wantsMountsFor, false)]
+    where isRequired || version.knowsSetting(since: 256) {
       for index in unit.indices(of: key) {
         for word in UnitWords.split(unit.settings[index].value, .paths).words {
           mounts.append(.init(path: word.text, isRequired: isRequired, setting: Int32(index)))
@@ -122,16 +129,20 @@ extension DependencyFacts {
     for key in [SettingKey.workingDirectory, .rootDirectory, .rootImage] {
       guard let index = unit.index(of: key) else { continue }
       let value = unit.settings[index].value
-      guard value.utf8.first == UInt8(ascii: "/") else { continue }
-      mounts.append(.init(path: value, isRequired: true, setting: Int32(index)))
+      // Since systemd 256, only a working directory that must exist requires its mounts. The others want them.
+      let isOptional = version.isAtLeast(256) && (key != .workingDirectory || value.hasPrefix("-/"))
+      let path = isOptional ? String(value.trimmingPrefix("-")) : value
+      guard path.utf8.first == UInt8(ascii: "/") else { continue }
+      mounts.append(.init(path: path, isRequired: !isOptional, setting: Int32(index)))
       if key == .rootImage {
         implied.append(.init(kind: .after, name: "systemd-udevd.service", setting: Int32(index)))
       }
     }
     readDirectories(unit)
+    readTemporaryDirectories(unit, version: version)
   }
 
-  /// A socket, path or automount unit needs the mounts of its paths.
+  /// A socket or path unit needs the mounts of its paths.
   private mutating func readPaths(_ unit: LoadedUnit) {
     for (index, setting) in unit.settings.enumerated() {
       let names: Bool
@@ -142,12 +153,6 @@ extension DependencyFacts {
       }
       guard names, unit.isInEffect(index), setting.value.utf8.first == UInt8(ascii: "/") else { continue }
       mounts.append(.init(path: setting.value, isRequired: true, setting: Int32(index), isWritten: true))
-    }
-    if name.type == .automount, let path = UnitEscaping.unescape(name.withoutType) {
-      let place = "/" + String(decoding: path, as: UTF8.self)
-      let parent = place.lastIndex(of: "/").map { String(place[..<$0]) } ?? ""
-      mounts.append(
-        .init(path: parent.isEmpty ? "/" : parent, isRequired: true, setting: -1, isWritten: false))
     }
   }
 
@@ -167,14 +172,17 @@ extension DependencyFacts {
         }
       }
     }
-    let isPrivate = unit.flag(.privateTmp, false) ? unit.index(of: .privateTmp) : nil
-    if let index = isPrivate ?? (unit.flag(.dynamicUser, false) ? unit.index(of: .dynamicUser) : nil) {
-      let setting = Int32(index)
-      implied.append(.init(kind: .after, name: "systemd-tmpfiles-setup.service", setting: setting))
-      implied.append(.init(kind: .wants, name: "tmp.mount", setting: setting))
-      implied.append(.init(kind: .after, name: "tmp.mount", setting: setting))
-      mounts.append(.init(path: "/var/tmp", isRequired: true, setting: setting))
-    }
+  }
+
+  private mutating func readTemporaryDirectories(_ unit: LoadedUnit, version: SystemdVersion) {
+    // Since systemd 257, a dynamic user gets temporary directories that do not depend on the host's.
+    let keys: [SettingKey] = version.isAtLeast(257) ? [.privateTmp] : [.privateTmp, .dynamicUser]
+    guard let index = keys.first(where: { unit.flag($0, false) }).flatMap(unit.index(of:)) else { return }
+    let setting = Int32(index)
+    implied.append(.init(kind: .after, name: "systemd-tmpfiles-setup.service", setting: setting))
+    implied.append(.init(kind: .wants, name: "tmp.mount", setting: setting))
+    implied.append(.init(kind: .after, name: "tmp.mount", setting: setting))
+    mounts.append(.init(path: "/var/tmp", isRequired: !version.isAtLeast(256), setting: setting))
   }
 
   /// What writes to the journal starts after the journal listens.
@@ -199,10 +207,6 @@ extension DependencyFacts {
         triggeredBy.append(.init(kind: .triggers, name: word, setting: Int32(index)))
       }
     }
-    if let index = unit.index(of: .slice) {
-      implied.append(.init(kind: .requires, name: unit.settings[index].value, setting: Int32(index)))
-      implied.append(.init(kind: .after, name: unit.settings[index].value, setting: Int32(index)))
-    }
   }
 
   private mutating func readTrigger(_ unit: LoadedUnit, _ key: SettingKey, standard: String) {
@@ -215,25 +219,18 @@ extension DependencyFacts {
     }
   }
 
-  private mutating func readMountUnit(_ unit: LoadedUnit) {
-    let options = (unit.value(.options) ?? "").split(separator: ",")
-    let type = unit.value(.mountType) ?? ""
-    let networkTypes = [
-      "nfs", "nfs4", "cifs", "smb3", "ceph", "glusterfs", "9p", "ncpfs", "afs", "sshfs", "davfs",
-    ]
-    mount.isNetwork = options.contains("_netdev") || networkTypes.contains(type)
-    mount.isNofail = options.contains("nofail")
-    mount.isMemory = type == "tmpfs"
-    let own = UnitEscaping.unescape(name.withoutType).map { "/" + String(decoding: $0, as: UTF8.self) }
-    if let place = unit.value(.wherePath) ?? own, let slash = place.lastIndex(of: "/"), place != "/" {
-      let parent = slash == place.startIndex ? "/" : String(place[..<slash])
-      let setting = Int32(unit.index(of: .wherePath) ?? -1)
-      mounts.append(.init(path: parent, isRequired: true, setting: setting, isWritten: false))
-    }
-    if let what = unit.value(.what), what.hasPrefix("/"), !mount.isNetwork,
-      let index = unit.index(of: .what)
-    {
-      mounts.append(.init(path: what, isRequired: true, setting: Int32(index)))
-    }
+  /// Returns the dependencies of a unit whose own file is not among those that were read, and which has these drop-ins.
+  ///
+  /// - Parameter file: What is known of the unit's file, or of its template's.
+  init(dropIns unit: LoadedUnit, as name: UnitName, over file: DependencyFacts?, version: SystemdVersion) {
+    self.init(unit, as: name, version: version)
+    hasDefaultDependencies = unit.flag(.defaultDependencies, file?.hasDefaultDependencies ?? false)
+    implied.removeAll { $0.setting < 0 }
+    guard let file else { return }
+    declared = file.declared + declared
+    implied += file.implied
+    mounts += file.mounts
+    sliceName = sliceName ?? file.sliceName
+    if triggered?.setting == -1 { triggered = file.triggered }
   }
 }

@@ -7,6 +7,8 @@ struct GraphBuilder {
   private var packageLinks: [UnitName: [DependencyFacts.Declared]] = [:]
   private let manager: StockKnowledge.Manager
   private let isClosed: Bool
+  private var version: SystemdVersion = .unknown
+  private var countsInstall: Bool = true
   /// What is known of other packages' units; `nil` where there are none.
   private let others: StockKnowledge?
   /// How many nodes came with the stock units.
@@ -40,6 +42,8 @@ struct GraphBuilder {
     isClosed = stock.isClosed
     others = stock.isOpen ? stock : nil
     packageLinks = stock.packageLinks
+    version = stock.systemdVersion
+    countsInstall = stock.countsInstall
     graph = stock.base
     stockCount = graph.nodes.count
     graph.set = set
@@ -53,6 +57,8 @@ struct GraphBuilder {
     stockFacts = stock.facts
     manager = stock.manager
     isClosed = stock.isClosed
+    version = stock.systemdVersion
+    countsInstall = stock.countsInstall
     others = nil
   }
 
@@ -92,27 +98,25 @@ struct GraphBuilder {
   }
 
   mutating func build() {
-    takeOverStockUnits()
+    let replaced = takeOverStockUnits()
     for (index, unit) in graph.set.units.enumerated() where graph.node(named: unit.name.description) == nil {
-      // Drop-ins alone say nothing of what the unit's own file has.
-      let state: UnitNode.State =
-        unit.isMasked
-        ? .masked : unit.hasFile ? .loaded : others == nil ? .missing : state(ofUnknown: unit.name)
+      let state = state(of: unit, as: unit.name)
+      let hasDefaults =
+        unit.hasFile ? state == .loaded : fileFacts(of: unit.name)?.hasDefaultDependencies == true
       _ = append(
         UnitNode(name: unit.name, state: state, unit: index),
-        hasDefaults: unit.flag(.defaultDependencies, state == .loaded))
+        hasDefaults: unit.flag(.defaultDependencies, hasDefaults))
     }
     findMounts()
-    for unit in graph.set.units where !unit.isMasked {
-      var facts = DependencyFacts(unit, as: unit.name)
-      if unit.hasFile {
-        facts.declared += packageLinks[unit.name] ?? []
-      } else {
-        let number = node(unit.name)
-        facts.hasDefaultDependencies = graph.hasDefaults[Int(number)]
-        facts.implied.removeAll { $0.setting < 0 }
-      }
-      add(facts)
+    for unit in graph.set.units where !unit.isMasked { add(facts(of: unit, as: unit.name)) }
+    if graph.set.units.contains(where: { $0.name.type == .mount }) {
+      addMounts(ofStockUnitsExcept: replaced)
+    }
+    // The generator of fstab always asks for this service.
+    if !graph.set.tables.isEmpty, let target = graph.node(named: "local-fs.target"),
+      let service = graph.node(named: "systemd-remount-fs.service")
+    {
+      add(.wants, Int32(target), Int32(service), .standard, owner: Int32(target))
     }
     for (index, link) in graph.set.links.enumerated() {
       let from = node(link.dependent)
@@ -121,26 +125,67 @@ struct GraphBuilder {
     finish()
   }
 
-  /// Where the set has a unit of a stock one's name, or drop-ins for it, the stock node becomes the
-  /// set's: with a file of its own what the stock file said is gone, with drop-ins alone it stays.
-  private mutating func takeOverStockUnits() {
+  private func state(of unit: LoadedUnit, as name: UnitName) -> UnitNode.State {
+    if unit.isMasked { return .masked }
+    if unit.hasFile { return .loaded }
+    // Drop-ins alone say nothing of what the unit's own file has.
+    if stockFacts.facts(of: name, aliases: graph.aliases) != nil { return .stock }
+    return others == nil && name.type != .device && name.type != .slice ? .missing : state(ofUnknown: name)
+  }
+
+  /// Returns what is known of a unit without its file: systemd ships it, or it is a slice, which needs none.
+  private func fileFacts(of name: UnitName) -> DependencyFacts? {
+    stockFacts.facts(of: name, aliases: graph.aliases)
+      ?? (name.type == .slice ? DependencyFacts(name: name) : nil)
+  }
+
+  /// - Parameter name: The unit's own name, or that of an instance if it is a template.
+  private func facts(of unit: LoadedUnit, as name: UnitName) -> DependencyFacts {
+    guard unit.hasFile else {
+      return DependencyFacts(dropIns: unit, as: name, over: fileFacts(of: name), version: version)
+    }
+    var facts = DependencyFacts(unit, as: name, version: version)
+    facts.declared += packageLinks[name] ?? []
+    return facts
+  }
+
+  /// Makes the set's units, and its drop-ins, take the nodes of the stock units of their names. Returns those nodes.
+  ///
+  /// Their dependencies are removed, because `build` adds them again from the set.
+  private mutating func takeOverStockUnits() -> Set<Int32> {
     var replaced = Set<Int32>()
     for (index, unit) in graph.set.units.enumerated() {
+      // An alias of the set hides a stock unit of that name as well.
+      replaced.formUnion(unit.aliases.compactMap { graph.stockNumbers[$0.description] })
       guard let number = graph.stockNumbers[unit.name.description] else { continue }
-      let state: UnitNode.State = unit.isMasked ? .masked : unit.hasFile ? .loaded : .stock
+      let isShipped = graph.nodes[Int(number)].state == .stock
+      let state = unit.hasFile || isShipped ? state(of: unit, as: unit.name) : .stock
       graph.nodes[Int(number)] = UnitNode(name: unit.name, state: state, unit: index)
-      if unit.hasFile { replaced.insert(number) }
-      if unit.hasFile || unit.has(.defaultDependencies) {
-        graph.hasDefaults[Int(number)] = unit.flag(.defaultDependencies, true)
-      }
+      graph.hasDefaults[Int(number)] = unit.flag(
+        .defaultDependencies, unit.hasFile || graph.hasDefaults[Int(number)])
+      replaced.insert(number)
     }
-    // An alias of the set hides a stock unit of that name as well.
-    for unit in graph.set.units {
-      for alias in unit.aliases {
-        if let number = graph.stockNumbers[alias.description] { replaced.insert(number) }
-      }
+    guard !replaced.isEmpty else { return [] }
+    // Whether a stock target waits for such a unit depends on what the unit says now.
+    let nodes = graph.nodes
+    graph.edges.removeAll { edge in
+      replaced.contains(edge.owner)
+        || edge.origin == .standard && edge.kind == .after && replaced.contains(edge.to)
+          && nodes[Int(edge.from)].name.type == .target
     }
-    if !replaced.isEmpty { graph.edges.removeAll { replaced.contains($0.owner) } }
+    for edge in graph.edges where replaced.contains(edge.to) || replaced.contains(edge.from) {
+      recordForTargetOrdering(edge.kind, from: edge.from, to: edge.to)
+    }
+    return replaced
+  }
+
+  /// Makes the stock units wait for the set's mounts, which their own graph does not have.
+  private mutating func addMounts(ofStockUnitsExcept replaced: Set<Int32>) {
+    for number in 0..<Int32(stockCount)
+    where graph.nodes[Int(number)].state == .stock && !replaced.contains(number) {
+      guard let facts = fileFacts(of: graph.nodes[Int(number)].name) else { continue }
+      addMounts(facts, number)
+    }
   }
 
   private mutating func finish() {
@@ -149,6 +194,7 @@ struct GraphBuilder {
       add(pending[index].facts)
       index += 1
     }
+    addSlicesOfInstances()
     addTargetOrdering()
   }
 
@@ -206,27 +252,15 @@ struct GraphBuilder {
   }
 
   private mutating func makeNode(_ name: UnitName) -> Int32 {
-    if let template = name.template {
-      if let index = graph.set.index(of: template.description) {
-        let unit = graph.set.units[index]
-        let facts = DependencyFacts(unit, as: name)
-        let state: UnitNode.State = unit.isMasked ? .masked : .loaded
-        let number = append(
-          UnitNode(name: name, state: state, unit: index), hasDefaults: facts.hasDefaultDependencies)
-        if !unit.isMasked { pending.append((number, facts)) }
-        return number
-      }
-      if let facts = stockFacts[graph.aliases[template.description] ?? template.description] {
-        let number = append(
-          UnitNode(name: name, state: .stock, unit: nil), hasDefaults: facts.hasDefaultDependencies)
-        var own = DependencyFacts(name: name)
-        own.declared = facts.declared
-        own.hasDefaultDependencies = facts.hasDefaultDependencies
-        pending.append((number, own))
-        return number
-      }
-    }
-    return append(UnitNode(name: name, state: state(ofUnknown: name), unit: nil), hasDefaults: false)
+    let index = name.template.flatMap { graph.set.index(of: $0.description) }
+    let template = index.map { graph.set.units[$0] }
+    let facts = template.map { self.facts(of: $0, as: name) } ?? fileFacts(of: name)
+    let isShipped = name.isInstance && facts != nil
+    let state = template.map { self.state(of: $0, as: name) } ?? (isShipped ? .stock : state(ofUnknown: name))
+    let number = append(
+      UnitNode(name: name, state: state, unit: index), hasDefaults: facts?.hasDefaultDependencies ?? false)
+    if let facts, state != .masked, !graph.nodes[Int(number)].isPerpetual { pending.append((number, facts)) }
+    return number
   }
 
   private func state(ofUnknown name: UnitName) -> UnitNode.State {
@@ -244,7 +278,7 @@ struct GraphBuilder {
     for item in facts.declared {
       add(item.kind, own, resolve(item.name, for: facts.name), .file(item.setting), owner: own)
     }
-    for item in facts.installed {
+    for item in facts.installed where countsInstall {
       guard let target = resolve(item.name, for: facts.name) else { continue }
       add(item.kind, target, own, .install(item.setting), owner: own)
     }
@@ -260,13 +294,15 @@ struct GraphBuilder {
       add(.before, own, unit, .implied(triggered.setting), owner: own)
     }
     addMounts(facts, own)
+    addSlice(facts, own)
     if facts.hasDefaultDependencies { addDefaults(facts, own) }
   }
 
   private mutating func add(
     _ kind: DependencyKind, _ from: Int32, _ to: Int32?, _ origin: DependencyEdge.Origin, owner: Int32
   ) {
-    guard let to, from != to else { return }
+    // Nothing can delay a device.
+    guard let to, from != to, kind != .before || graph.nodes[Int(to)].name.type != .device else { return }
     graph.edges.append(DependencyEdge(from: from, to: to, kind: kind, origin: origin, owner: owner))
     recordForTargetOrdering(kind, from: from, to: to)
   }
@@ -283,7 +319,8 @@ struct GraphBuilder {
 
   private mutating func addMounts(_ facts: DependencyFacts, _ own: Int32) {
     for mount in facts.mounts {
-      var path = mount.path
+      let hasSpecifier = mount.path.utf8.contains(UInt8(ascii: "%"))
+      var path = (hasSpecifier ? Specifiers.expandNames(mount.path, for: facts.name) : nil) ?? mount.path
       while path.utf8.count > 1 {
         if let number = mounts[path], number != own {
           add(.after, own, number, .implied(mount.setting), owner: own)
@@ -293,6 +330,36 @@ struct GraphBuilder {
         path = String(path[..<slash])
       }
     }
+  }
+
+  /// Makes a unit wait for the slice that it names, and a slice for its parent.
+  private mutating func addSlice(_ facts: DependencyFacts, _ own: Int32) {
+    guard facts.sliceName != nil || facts.name.type == .slice else { return }
+    add(own, toSlice: facts.slice(under: manager), origin: .implied(facts.sliceSetting))
+  }
+
+  /// Makes each instance wait for the slice of its template. It matters only if a unit names that slice.
+  private mutating func addSlicesOfInstances() {
+    guard
+      graph.nodes.contains(where: {
+        $0.name.type == .slice && $0.name.prefix.contains("-") && !$0.isPerpetual
+      })
+    else { return }
+    let placed = Set(
+      graph.edges.lazy.filter { [nodes = graph.nodes] in
+        $0.kind == .requires && $0.origin.word == "implicit" && nodes[Int($0.to)].name.type == .slice
+      }.map(\.from))
+    for (number, node) in zip(Int32(0)..., graph.nodes)
+    where node.name.isInstance && node.canStart && !placed.contains(number) {
+      let slice = DependencyFacts(name: node.name).slice(under: manager)
+      if slice.flatMap(graph.node(named:)) != nil { add(number, toSlice: slice, origin: .implied(-1)) }
+    }
+  }
+
+  private mutating func add(_ own: Int32, toSlice slice: String?, origin: DependencyEdge.Origin) {
+    guard let slice, !UnitNode.perpetual.contains(slice) else { return }
+    let number = resolve(slice, for: graph.nodes[Int(own)].name)
+    for kind in [DependencyKind.requires, .after] { add(kind, own, number, origin, owner: own) }
   }
 
   /// The mount units there are, by path.

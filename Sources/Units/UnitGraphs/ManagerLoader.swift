@@ -209,11 +209,11 @@ struct ManagerLoader {
   // MARK: Mounts
 
   /// Notes that a unit needs what is mounted at a path and above it.
-  private mutating func wait(for mount: DependencyFacts.Mount, _ own: Int32, _ name: UnitName) {
+  private mutating func wait(for mount: DependencyFacts.RequiredMount, _ own: Int32, _ name: UnitName) {
     for prefix in prefixes(of: mount, for: name) { waiting[prefix, default: []].append((own, mount.setting)) }
   }
 
-  private func prefixes(of mount: DependencyFacts.Mount, for name: UnitName) -> [String] {
+  private func prefixes(of mount: DependencyFacts.RequiredMount, for name: UnitName) -> [String] {
     guard mount.isRequired, let path = Specifiers.expandNames(mount.path, for: name),
       path.utf8.first == UInt8(ascii: "/")
     else { return [] }

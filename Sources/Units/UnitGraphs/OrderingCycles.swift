@@ -118,15 +118,17 @@ extension UnitGraph {
     return found.sorted().map { (Int32(truncatingIfNeeded: boot), Int32(truncatingIfNeeded: $0)) }
   }
 
-  /// What a login, a device, a call on the bus or a connection starts, in a transaction of its own.
+  /// What a login, a device, a call on the bus or a connection starts in a transaction of its own, and what a usual host
+  /// does not start at all.
   static let onDemand: Set<String> = [
-    "autovt", "graphical-session", "graphical-session-pre", "systemd-backlight", "systemd-coredump",
+    "autovt", "getty-pre", "graphical-session", "graphical-session-pre", "systemd-backlight",
+    "systemd-coredump",
     "systemd-hostnamed", "systemd-importd", "systemd-localed", "systemd-machined", "systemd-portabled",
     "systemd-rfkill", "systemd-timedated", "user", "user-runtime-dir", "xdg-desktop-autostart",
   ]
 
   private static let passiveTargets = [
-    "cryptsetup-pre.target", "first-boot-complete.target", "getty-pre.target", "local-fs-pre.target",
+    "cryptsetup-pre.target", "first-boot-complete.target", "local-fs-pre.target",
     "network.target", "network-pre.target", "nss-lookup.target", "nss-user-lookup.target",
     "remote-fs-pre.target", "rpcbind.target", "time-set.target", "time-sync.target", "veritysetup-pre.target",
   ]

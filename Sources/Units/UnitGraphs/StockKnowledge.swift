@@ -24,6 +24,26 @@ public struct StockKnowledge: Sendable {
   /// Nothing beyond what the manager makes itself: for a folder that is all there is.
   public static let none = StockKnowledge(table: "", .system)
 
+  /// Returns the knowledge for a system whose directories have all of its units, and where only links enable one.
+  public static func onlyLinkedUnits(for manager: Manager) -> StockKnowledge {
+    var knowledge = StockKnowledge(table: "", manager)
+    // Generators and the kernel may still bring mounts and swaps.
+    knowledge.isClosed = false
+    knowledge.countsInstall = false
+    return knowledge
+  }
+
+  /// Returns the knowledge for the system manager of a version of systemd.
+  public static func standard(for version: SystemdVersion) -> StockKnowledge {
+    version.isAtLeast(256) ? withTemporaryFilesInMemory : standard
+  }
+
+  /// Since Debian 13, systemd mounts /tmp in memory, so the local file systems wait for the swap.
+  private static let withTemporaryFilesInMemory: StockKnowledge = StockKnowledge(
+    table: table
+      + " tmp.mount D=no a=swap.target b=local-fs.target b=umount.target C=umount.target local-fs.target W=tmp.mount",
+    .system)
+
   /// The same for some units of a system, such as a project's or a package's: any other unit may be installed.
   public var amongOthers: StockKnowledge {
     var knowledge = self
@@ -42,6 +62,7 @@ public struct StockKnowledge: Sendable {
   public func including(packages: [SystemPackage]) -> StockKnowledge {
     var knowledge = StockKnowledge(table: ([source] + packages.map(\.text)).joined(separator: "\n"), manager)
     knowledge.isOpen = isOpen
+    knowledge.systemdVersion = systemdVersion
     knowledge.projectUnits = projectUnits
     knowledge.unitsOfOtherHosts = unitsOfOtherHosts
     for package in packages {
@@ -71,6 +92,9 @@ public struct StockKnowledge: Sendable {
   public let manager: Manager
   /// Whether units that nobody read may be installed as well.
   public private(set) var isOpen = false
+  public var systemdVersion: SystemdVersion = .unknown
+  /// Whether a unit counts as enabled if it has an `[Install]` section.
+  private(set) var countsInstall: Bool = true
   public var packageAssumption: PackageAssumption = .none
   /// Whether the units are in a directory such as `systemd/system`, which shows whose they are.
   public var isInSystemDirectory: Bool = false
@@ -91,7 +115,7 @@ public struct StockKnowledge: Sendable {
   /// The links that enable the included packages, by target. They still apply if a file replaces the stock target.
   private(set) var packageLinks: [UnitName: [DependencyFacts.Declared]] = [:]
   /// Whether nothing but the units at hand is known.
-  public let isClosed: Bool
+  public private(set) var isClosed: Bool
 
   /// Whether systemd ships a unit of this name, or its template.
   public func has(_ name: UnitName) -> Bool {
@@ -99,6 +123,9 @@ public struct StockKnowledge: Sendable {
     return facts[text] != nil || aliases[text] != nil
       || name.template.map { facts[$0.description] != nil || aliases[$0.description] != nil } ?? false
   }
+
+  /// Returns what systemd's file for a unit, or for its template, says.
+  func facts(of name: UnitName) -> DependencyFacts? { facts.facts(of: name, aliases: aliases) }
 
   /// All names, in order: what a misspelt one may have been meant to be.
   public let names: [String]
@@ -124,5 +151,16 @@ public struct StockKnowledge: Sendable {
       stockFacts: reader.facts, aliases: reader.aliases, manager: manager, isClosed: table.isEmpty)
     builder.build(stock: reader.facts.sorted { $0.key < $1.key }.map(\.value))
     base = builder.graph
+  }
+}
+
+extension [String: DependencyFacts] {
+  /// Returns the facts of a unit, or those of its template under the unit's name.
+  func facts(of name: UnitName, aliases: [String: String]) -> DependencyFacts? {
+    var found =
+      self[name.description] ?? name.template.flatMap { self[aliases[$0.description] ?? $0.description] }
+    found?.name = name
+    found?.installed = []
+    return found
   }
 }

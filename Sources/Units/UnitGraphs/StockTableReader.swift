@@ -47,9 +47,7 @@ struct StockTableReader {
     case "I": facts[unit]?.installed.append(.init(kind: .wants, name: value, setting: -1))
     case "u": facts[unit]?.triggered = (value, -1)
     case "A": if ValueReading.boolean(value) == true { facts[unit]?.triggered = nil }
-    case "L":
-      facts[unit]?.implied.append(.init(kind: .requires, name: value, setting: -1))
-      facts[unit]?.implied.append(.init(kind: .after, name: value, setting: -1))
+    case "L": facts[unit]?.sliceName = value
     case "S":
       facts[unit]?.implied.append(.init(kind: .wants, name: value, setting: -1))
       facts[unit]?.implied.append(.init(kind: .after, name: value, setting: -1))

@@ -36,7 +36,7 @@ struct UnitFactsSource {
     // A drop-in can enable a unit whose own file was not read.
     for unit in set.units
     where (unit.hasFile || stock.has(unit.name)) && !unit.isMasked && !unit.name.isTemplate {
-      for item in DependencyFacts(unit, as: unit.name).installed {
+      for item in DependencyFacts(unit, as: unit.name, version: stock.systemdVersion).installed {
         guard let text = Specifiers.expandNames(item.name, for: unit.name), let name = UnitName(text) else {
           continue
         }
@@ -80,35 +80,21 @@ struct UnitFactsSource {
     }
     guard let index = own ?? name.template.flatMap({ index(of: $0) }) else { return unwritten(name, isStock) }
     let unit = set.units[index]
-    var facts = DependencyFacts(unit, as: name)
+    guard unit.hasFile else {
+      let base = unwritten(name, isStock)
+      guard base.state != .missing else { return base }
+      let facts = DependencyFacts(dropIns: unit, as: name, over: base.facts, version: stock.systemdVersion)
+      return Found(state: base.state, unit: index, facts: complete(facts))
+    }
+    var facts = DependencyFacts(unit, as: name, version: stock.systemdVersion)
     if unit.isMasked { return Found(state: .masked, unit: index, facts: facts) }
-    if unit.hasFile {
-      facts.declared += stock.packageLinks[name] ?? []
-      return Found(state: .loaded, unit: index, facts: complete(facts, unit))
-    }
-    let base = unwritten(name, isStock)
-    guard base.state != .missing else { return base }
-    if let known = base.facts {
-      facts.implied += known.implied
-      facts.mounts += known.mounts
-      facts.declared = known.declared + facts.declared
-      facts.triggered = known.triggered
-      if !unit.has(.defaultDependencies) { facts.hasDefaultDependencies = known.hasDefaultDependencies }
-    }
-    return Found(state: base.state, unit: index, facts: complete(facts, nil))
+    facts.declared += stock.packageLinks[name] ?? []
+    return Found(state: .loaded, unit: index, facts: complete(facts))
   }
 
   private func unwritten(_ name: UnitName, _ isStock: Bool) -> Found {
-    if isStock,
-      let known = stock.facts[name.description] ?? name.template.flatMap({ stock.facts[$0.description] })
-    {
-      var facts = DependencyFacts(name: name)
-      facts.declared = known.declared
-      facts.implied = known.implied
-      facts.mounts = known.mounts
-      facts.triggered = known.triggered
-      facts.hasDefaultDependencies = known.hasDefaultDependencies
-      return Found(state: .stock, unit: nil, facts: complete(facts, nil))
+    if isStock, let facts = stock.facts(of: name) {
+      return Found(state: .stock, unit: nil, facts: complete(facts))
     }
     let state = state(ofUnknown: name)
     guard state != .missing else { return Found(state: state, unit: nil, facts: nil) }
@@ -116,7 +102,7 @@ struct UnitFactsSource {
     if UnitNode.perpetual.contains(name.description) || name.type != .slice {
       facts.hasDefaultDependencies = false
     }
-    return Found(state: state, unit: nil, facts: complete(facts, nil))
+    return Found(state: state, unit: nil, facts: complete(facts))
   }
 
   /// Devices and slices are there when they are named, scopes when something makes them.
@@ -129,9 +115,9 @@ struct UnitFactsSource {
     }
   }
 
-  private func complete(_ facts: DependencyFacts, _ unit: LoadedUnit?) -> DependencyFacts {
+  private func complete(_ facts: DependencyFacts) -> DependencyFacts {
     var facts = facts
-    facts.setSlice(unit, stock.manager)
+    facts.sliceName = facts.slice(under: stock.manager)
     return facts
   }
 
@@ -150,26 +136,21 @@ struct UnitFactsSource {
 
 extension DependencyFacts {
   /// The slice a unit lies in: the one it names, one for all instances of its template, or the system's.
-  mutating func setSlice(_ unit: LoadedUnit?, _ manager: StockKnowledge.Manager) {
+  func slice(under manager: StockKnowledge.Manager) -> String? {
     let standard = manager == .user ? "app" : "system"
     switch name.type {
-    case .slice: sliceName = Self.parent(ofSlice: name)
-    case .scope: sliceName = name.description == "init.scope" ? "-.slice" : standard + ".slice"
+    case .slice: return Self.parent(ofSlice: name)
+    case .scope: return name.description == "init.scope" ? "-.slice" : standard + ".slice"
     case .service, .socket, .mount, .swap:
-      if let unit, let index = unit.index(of: .slice) {
-        sliceName = unit.settings[index].value
-        sliceSetting = Int32(truncatingIfNeeded: index)
-      } else if name.instance != nil {
-        sliceName = standard + "-" + UnitEscaping.escape(name.prefix) + ".slice"
-      } else {
-        sliceName = name.description == "-.mount" ? "-.slice" : standard + ".slice"
-      }
-    default: break
+      if let sliceName { return sliceName }
+      if name.instance != nil { return standard + "-" + UnitEscaping.escape(name.prefix) + ".slice" }
+      return name.description == "-.mount" || mount.outlivesSystem ? "-.slice" : standard + ".slice"
+    default: return nil
     }
   }
 
   /// `a-b.slice` lies in `a.slice`, that in `-.slice`, which lies in none.
-  private static func parent(ofSlice name: UnitName) -> String? {
+  static func parent(ofSlice name: UnitName) -> String? {
     guard name.description != "-.slice" else { return nil }
     guard let dash = name.prefix.lastIndex(of: "-") else { return "-.slice" }
     return name.prefix[..<dash] + ".slice"

@@ -19,7 +19,7 @@ extension DependencyFacts {
   fileprivate init?(onInstancesOf template: LoadedUnit, stock: StockKnowledge) {
     let hasAny = template.settings.contains { $0.kind == .units && Self.namesInstance($0.value) }
     guard hasAny || !template.hasFile else { return nil }
-    let written = DependencyFacts(template, as: template.name)
+    let written = DependencyFacts(template, as: template.name, version: stock.systemdVersion)
     let shipped = template.hasFile ? [] : stock.facts[template.name.description]?.declared ?? []
     self.init(name: template.name)
     hasDefaultDependencies = false

@@ -28,6 +28,8 @@ public struct UnitFolderEntry: Sendable {
   public let isBuilt: Bool
   /// Whether it is what a generator would write, if that did not refuse the file that it is made of.
   public var isWithheld = false
+  /// The systemd whose generator reads it, if it is a `MountTable`.
+  public var systemdVersion: SystemdVersion = .unknown
 
   /// Makes an entry.
   public init(
@@ -48,6 +50,7 @@ public struct UnitFolderEntry: Sendable {
       path: path, content: .file(bytes), source: source, layer: layer, isTemplate: isTemplate,
       isBuilt: isBuilt)
     entry.isWithheld = isWithheld
+    entry.systemdVersion = systemdVersion
     return entry
   }
 }
@@ -120,6 +123,8 @@ public struct UnitSet: Sendable {
   public let dropInFolders: [DropInFolder]
   /// The files with a template's suffix.
   public let built: Set<SourceID>
+  /// The fstab and the crypttab from which some of the units are made.
+  public let tables: [SourceID: (kind: MountTable, bytes: [UInt8])]
   /// The files that their generator does not write. They are linted, and the manager does not find them.
   let withheld: Set<SourceID>
   private let byName: [String: Int]
@@ -133,6 +138,7 @@ public struct UnitSet: Sendable {
     for file in generated { loader.add(generated: file) }
     units = loader.finish()
     links = loader.links
+    tables = loader.tables
     built = Set(entries.lazy.filter(\.isBuilt).map(\.source))
     withheld = Set(entries.lazy.filter(\.isWithheld).map(\.source))
     leftOver = loader.leftOver
@@ -155,6 +161,19 @@ public struct UnitSet: Sendable {
       }
     }
     self.byOutline = byOutline
+  }
+
+  /// Returns the table from which a unit file or a drop-in is made.
+  public func table(of fragment: UnitFragment) -> SourceID? {
+    fragment.span.flatMap { tables[$0.source] == nil ? nil : $0.source }
+  }
+
+  /// Returns the option of a table at a place, or `nil` if the place is a whole line or in another file.
+  public func option(at span: Span) -> String? {
+    guard let text = tables[span.source]?.bytes[Int(span.start)..<Int(span.end)],
+      !text.isEmpty, !text.contains(where: { $0 <= UInt8(ascii: " ") })
+    else { return nil }
+    return String(decoding: text, as: UTF8.self)
   }
 
   /// The index of the unit that a name leads to; `nil` when the set has none of it.

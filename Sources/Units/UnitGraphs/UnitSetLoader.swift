@@ -9,6 +9,7 @@ struct UnitSetLoader {
   var danglingLinks: [UnitFolderEntry] = []
   var aliasLinks: [AliasLink] = []
   var hidden: [HiddenFile] = []
+  var tables: [SourceID: (kind: MountTable, bytes: [UInt8])] = [:]
   private var files: [UnitName: UnitFragment] = [:]
   /// Links and drop-ins taken already: of two layers' the first counts.
   private var taken = Set<String>()
@@ -57,6 +58,9 @@ struct UnitSetLoader {
       return
     }
     let slash = UInt8(ascii: "/")
+    if entry.path.utf8.first == slash, let table = MountTable(rawValue: entry.path) {
+      return load(table, from: entry)
+    }
     let parts = entry.path.utf8.split(separator: slash, maxSplits: 2).map { String(Substring($0)) }
     switch parts.count {
     case 1:
@@ -67,8 +71,43 @@ struct UnitSetLoader {
     }
   }
 
+  /// Adds what a generator makes of a table. A unit of an earlier layer, or of an earlier line, keeps its name.
+  private mutating func load(_ table: MountTable, from entry: UnitFolderEntry) {
+    guard case .file(let bytes) = entry.content, taken.insert(entry.path).inserted else { return }
+    tables[entry.source] = (table, bytes)
+    var generated = Set<String>()
+    for line in table.units(from: bytes, source: entry.source, version: entry.systemdVersion)
+    where line.files.first.map({ generated.insert($0.name).inserted }) == true {
+      for file in line.files {
+        if let name = UnitName(file.name) {
+          if !isTaken(name) { files[name] = UnitFragment(generated: file) }
+        } else if taken.insert(file.name).inserted {
+          dropIns[String(file.name.prefix { $0 != "/" }.dropLast(".d".count)), default: []].append(
+            UnitFragment(generated: file))
+        }
+      }
+      for link in line.links {
+        guard let dependent = UnitName(link.dependent), let dependency = UnitName(link.dependency) else {
+          continue
+        }
+        let path = "\(dependent).\(link.kind.rawValue.lowercased())/\(dependency)"
+        guard taken.insert(path).inserted else { continue }
+        links.append(
+          DependencyLink(
+            dependent: dependent, kind: link.kind, dependency: dependency, target: link.dependency,
+            isLocal: false,
+            path: path, source: entry.source))
+      }
+    }
+  }
+
+  /// Returns whether an entry that counts for more has decided what a name stands for.
+  private func isTaken(_ name: UnitName) -> Bool {
+    files[name] != nil || masked.contains(name) || lost.contains(name) || aliasTargets[name] != nil
+  }
+
   private mutating func loadUnit(_ name: UnitName, _ entry: UnitFolderEntry) {
-    guard files[name] == nil, !masked.contains(name), !lost.contains(name), aliasTargets[name] == nil else {
+    guard !isTaken(name) else {
       // The same file seen twice, by way of a linked folder, hides nothing.
       if case .file(let bytes) = entry.content, let winner = files[name]?.source, winner.bytes != bytes {
         hidden.append(

@@ -11,14 +11,17 @@ struct PackageCandidates {
   /// Every candidate, including those that exclude each other.
   let all: [SystemPackage]
 
-  init(for graph: UnitGraph, stock: StockKnowledge) {
+  /// - Parameter hostPackages: Whether the hosts have a package or a service, where the project says so.
+  init(for graph: UnitGraph, stock: StockKnowledge, hostPackages: [String: Bool]) {
     switch stock.packageAssumption {
     case .none: all = []
     case .cloudInitGenerator: all = [.cloudInitGenerator]
     case .usual:
-      all =
-        Self.knownPackages(for: graph) + [.cloudInitGenerator]
-        + Self.unknownServices(in: graph, stock: stock)
+      let present = Set(hostPackages.filter(\.value).keys)
+      let assumed =
+        Self.knownPackages(for: graph, including: present) + [.cloudInitGenerator]
+        + Self.unknownServices(in: graph, stock: stock, including: present)
+      all = assumed.filter { hostPackages[$0.name] != false }
     }
   }
 
@@ -38,8 +41,8 @@ struct PackageCandidates {
   }
 
   /// Returns the usual packages and those whose units the graph's own units name, unless the graph has their files.
-  private static func knownPackages(for graph: UnitGraph) -> [SystemPackage] {
-    var names = SystemPackage.usualNames
+  private static func knownPackages(for graph: UnitGraph, including present: Set<String>) -> [SystemPackage] {
+    var names = SystemPackage.usualNames.union(present)
     var partlyRead = Set<SystemPackage>()
     for (node, isNamed) in zip(graph.nodes, graph.nodesNamedByOwnUnits) where isNamed {
       if node.name.type == .target {
@@ -54,16 +57,21 @@ struct PackageCandidates {
     for package in partlyRead where package.units.allSatisfy(hasFile) {
       names.remove(package.name)
     }
+    let certain = partlyRead + SystemPackage.table.filter { present.contains($0.name) }
     return SystemPackage.table.filter { package in
-      names.contains(package.name) && !partlyRead.contains(where: package.excludes)
+      names.contains(package.name)
+        && (present.contains(package.name) || !certain.contains(where: package.excludes))
     }
   }
 
-  /// Returns a package for each unknown service that has a drop-in, or that a socket, path or automount starts after.
+  /// Returns a package for each unknown service that has a drop-in, that the hosts are said to have, or that a socket,
+  /// path or automount starts after.
   ///
-  /// Only the latter get the default dependencies, because any other may belong to the early boot.
-  private static func unknownServices(in graph: UnitGraph, stock: StockKnowledge) -> [SystemPackage] {
-    var awaited = Set<Int>()
+  /// A drop-in alone does not give a service the default dependencies, because it may belong to the early boot.
+  private static func unknownServices(
+    in graph: UnitGraph, stock: StockKnowledge, including present: Set<String>
+  ) -> [SystemPackage] {
+    var awaited = Set(present.compactMap(graph.node(named:)))
     for edge in graph.edges where edge.kind == .after && graph.isWrittenInOwnUnit(edge) {
       let type = graph.nodes[Int(edge.from)].name.type
       if type == .socket || type == .path || type == .automount { awaited.insert(Int(edge.to)) }

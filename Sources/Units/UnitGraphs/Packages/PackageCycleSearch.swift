@@ -23,12 +23,17 @@ public struct PackageCycleSearch {
 
   /// Returns `nil` if no own unit is in a ring even with all packages at once, which saves trying each combination.
   ///
-  /// - Parameter knownCauses: The ordering dependencies of the cycles that the graph has without any other package.
-  public init?(_ graph: UnitGraph, stock: StockKnowledge, without knownCauses: [DependencyEdge]) {
+  /// - Parameters:
+  ///   - hostPackages: Whether the hosts have a package or a service, where the project says so.
+  ///   - knownCauses: The ordering dependencies of the cycles that the graph has without any other package.
+  public init?(
+    _ graph: UnitGraph, stock: StockKnowledge, hostPackages: [String: Bool],
+    without knownCauses: [DependencyEdge]
+  ) {
     self.graph = graph
     self.stock = stock
     self.knownCauses = knownCauses
-    candidates = PackageCandidates(for: graph, stock: stock)
+    candidates = PackageCandidates(for: graph, stock: stock, hostPackages: hostPackages)
     guard !candidates.all.isEmpty,
       graph.adding(candidates.all, stock: stock).addingDependenciesOnInstances(stock: stock)
         .hasRingThroughOwnUnits(without: knownCauses)

@@ -67,7 +67,7 @@ public final class SystemPackage: Sendable {
   }
 
   /// Returns the packages that ship a unit or its template, in any release.
-  static func providers(of unit: UnitName) -> [SystemPackage] {
+  public static func providers(of unit: UnitName) -> [SystemPackage] {
     packagesByUnit[(unit.template ?? unit).description] ?? []
   }
 
