@@ -73,6 +73,8 @@ public struct Diagnostic: Error, Hashable, Sendable {
   public var isPath = false
   /// Whether it reports an ordering cycle of systemd units.
   public var isOrderingCycle: Bool = false
+  /// For a cycle through packages that were not read, each set of packages with which a host has it.
+  public var assumedPackages: [[String]] = []
   /// What to do.
   public var help: String?
   /// What another program said about it, line by line.

@@ -1,6 +1,7 @@
 public import Diagnostics
 public import FleetModel
 internal import NodeUnits
+internal import Profiles
 public import SystemdUnits
 internal import UnitGraphs
 public import UnitLint
@@ -16,6 +17,10 @@ public struct FleetLint {
   public private(set) var nodeCount: Int = 0
   public private(set) var unitCount: Int = 0
   public private(set) var dropInCount: Int = 0
+  /// The fleets whose units are in a flake of their own, and so are not linted.
+  public private(set) var ownFlakes: [String] = []
+  /// The user's Nix modules, whose units are not linted either.
+  public private(set) var ownModules: Set<String> = []
 
   private let settings: LintSettings
   private let isClosed: Bool
@@ -40,10 +45,12 @@ public struct FleetLint {
     }
     profileFindings.merge(findings)
     nodeCount += part.nodes.count
+    if part.context.fleet.hasOwnFlake { ownFlakes.append("fleet \(part.context.fleet.name.value)") }
   }
 
   /// Records the findings about a node's units, except for the errors that would stop its build, which it returns.
   private mutating func lint(_ shape: UnitShape, of node: Node) -> Report {
+    ownModules.formUnion(node.ownModulePaths)
     let shippedFiles = node.shippedUnitFiles
     unitCount += shape.units.count { !$0.isDropIn } + shippedFiles.count { !$0.isInSubdirectory }
     dropInCount += shape.units.count(where: \.isDropIn) + shippedFiles.count(where: \.isInSubdirectory)
@@ -71,6 +78,7 @@ public struct FleetLint {
     var nodeSettings = NodeKnowledge.buildSettings(for: node)
     nodeSettings.systemdVersion = settings.systemdVersion
     nodeSettings.isVersionGiven = settings.isVersionGiven
+    nodeSettings.hostPackages = settings.hostPackages
     nodeSettings.reportsHardening = settings.reportsHardening
     nodeSettings.files = NodeKnowledge.files(of: node)
     return nodeSettings
@@ -85,4 +93,9 @@ public struct FleetLint {
     }
     return attributed
   }
+}
+
+extension Node {
+  /// The paths of the user's Nix modules, beginning with the name of the fleet.
+  public var ownModulePaths: [String] { ownModules.map { "\(fleet)/\($0.path.value)" } }
 }

@@ -19,7 +19,9 @@ extension FleetSelection {
       switch self {
       case .files:
         "run `\(imagegen: .deploy, fleet)` to see what would change; without --yes it activates nothing"
-      case .units: "build the system with Nix, and name its directory etc/systemd/system in place of the node"
+      case .units:
+        "build the system with Nix and name it in place of the node, as in `imagegen lint result`; "
+          + "`imagegen check` checks the profiles"
       case .secrets:
         "keep them in your flake, for example with sops-nix or agenix; `\(imagegen: .deploy, fleet)` needs none"
       case .inputs: "run `nix flake update` in your flake"

@@ -10,6 +10,8 @@ struct LeftOut: Hashable, Sendable {
     case otherManager = "add --user"
     case built = "its result is beside it"
     case foreign = "not for systemd"
+    case ownFlake = "own flake: run `imagegen check`, and `imagegen lint result` on each built system"
+    case nixModule = "Nix module: run `imagegen lint result` on the built system"
   }
 
   let path: String

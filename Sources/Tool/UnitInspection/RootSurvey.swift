@@ -33,6 +33,22 @@ struct RootSurvey {
     return files
   }
 
+  /// Returns what is at the paths that the units of a built system name in the Nix store.
+  ///
+  /// Nothing is known of a package that is not in the store, or of any other path.
+  static func files(namedBy set: UnitSet, inStore store: String) -> KnownFiles {
+    var survey = RootSurvey(root: "/")
+    var files = KnownFiles()
+    for path in files.paths(namedBy: set).prefix(maximum) {
+      guard let package = WorkingFolder.relative(path, to: store)?.pieces(at: "/").first,
+        survey.has(store + "/" + package)
+      else { continue }
+      // The owner and the interpreter on this machine say nothing about those on the host.
+      if case .missing = survey.look(path) { files.paths[path] = .missing }
+    }
+    return files
+  }
+
   /// The permission bits of the files that were read.
   private static func modes(of host: HostUnits) -> [SourceID: KnownFile] {
     var modes: [SourceID: KnownFile] = [:]
@@ -83,7 +99,7 @@ struct RootSurvey {
     for value in Set(set.units.flatMap { $0.values(.environmentFile) }) {
       addEnvironmentFile(String(value.trimmingPrefix("-")), to: &files)
     }
-    if isWhole { files.mountsOfFstab = mountsOfFstab() }
+    files.isFstabKnown = isWhole && (!has("/etc/fstab") || bytes("/etc/fstab") != nil)
     files.accounts = isWhole ? accounts() : nil
     if !isWhole {
       let missing = files.paths.filter { if case .missing = $0.value { !isMisspelt($0.key) } else { false } }
@@ -109,13 +125,6 @@ struct RootSurvey {
     rows(of: "/etc/fstab").compactMap { $0.dropFirst().first }.filter {
       $0.hasPrefix("/") && names(in: $0).isEmpty
     }
-  }
-
-  /// Returns `nil` if the file exists and cannot be read.
-  private mutating func mountsOfFstab() -> Set<String>? {
-    guard !has("/etc/fstab") || bytes("/etc/fstab") != nil else { return nil }
-    let paths = rows(of: "/etc/fstab").compactMap { $0.dropFirst().first?.replacing("\\040", with: " ") }
-    return Set(paths.compactMap { UnitName(path: $0, type: .mount)?.description })
   }
 
   private mutating func managerVariables() -> Set<String> {

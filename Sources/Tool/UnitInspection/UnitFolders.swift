@@ -119,7 +119,21 @@ struct UnitFolders {
             isApart: folder.isApart, names: names))
       }
     }
-    return hosts
+    return places.filesOfUsers.isEmpty ? hosts : hosts.flatMap(separatingFilesOfUsers)
+  }
+
+  /// Returns a host without the files that are installed for a user, and another host with them.
+  private func separatingFilesOfUsers(of host: Host) -> [Host] {
+    let isForUser = { (entry: UnitFolderEntry) in
+      registry.path(of: entry.source).map { places.filesOfUsers.contains(UnitPlaces.place(of: $0)) } ?? false
+    }
+    guard !host.isOfUsers, host.entries.contains(where: isForUser) else { return [host] }
+    var system = host
+    system.entries.removeAll(where: isForUser)
+    let user = Host(
+      entries: host.entries.filter(isForUser), companions: [], source: host.source, isOfUsers: true,
+      isApart: true, names: [])
+    return system.entries.isEmpty && system.companions.isEmpty ? [user] : [system, user]
   }
 
   /// Whether a folder counts: of several sources of a unit those that are asked about.
@@ -159,10 +173,13 @@ struct UnitFolders {
           _ = askAll(of: try folder(directory, isFound: true))
           _ = try askAllCompanions(in: directory)
         }
-        if hasUnits || !search.directories.isEmpty || mayBeEmpty { return }
+        for table in search.tables { _ = try addTable(table) }
+        if hasUnits || !search.directories.isEmpty || !search.tables.isEmpty || mayBeEmpty { return }
+        if search.leftOut.contains(where: { UnnamedUnit($0) != nil }) { return }
         if foreign.contains(where: { $0.hasPrefix(place.path + "/") }) { return }
       case .success:
         range = 0..<0
+        if try addTable(path) { return }
         if try addCompanion(path) { return }
         if try addFile(path) || mayBeEmpty { return }
       // The system says why it cannot be opened.
@@ -232,18 +249,36 @@ struct UnitFolders {
       passed.append(LeftOut(path, .foreign))
       return true
     }
-    for alternative in alternatives[range, default: []] where isFile(name, alternative.source) {
+    let isNamed = { [registry, place = UnitPlaces.place(of: path)] (source: SourceID) in
+      registry.path(of: source).map { $0.hasSuffix(name) && UnitPlaces.place(of: $0) == place } ?? false
+    }
+    for alternative in alternatives[range, default: []] where isNamed(alternative.source) {
       asked.insert(alternative.source)
       return true
     }
-    let own = entries[range].first { $0.layer < UnitReader.linkedLayer && isFile(name, $0.source) }
-    let unit = own?.path ?? name
-    return ask(about: range) { $0 == unit || $0.hasPrefix(unit + ".d/") }
+    let own = entries[range].filter { $0.layer < UnitReader.linkedLayer && isNamed($0.source) }
+    var units = own.isEmpty ? [name] : own.map(\.path)
+    // An alias stands for the unit that it leads to.
+    for case .link(let target) in own.map(\.content) {
+      units += target.pieces(at: "/").suffix(1).map(String.init)
+    }
+    return ask(about: range) { path in units.contains { path == $0 || path.hasPrefix($0 + ".d/") } }
   }
 
-  /// Whether a source is the file of a name in its directory.
-  private func isFile(_ name: String, _ source: SourceID) -> Bool {
-    registry.path(of: source).map { $0 == name || $0.hasSuffix("/" + name) } ?? false
+  /// Adds an fstab or a crypttab, and returns `false` for any other file.
+  private mutating func addTable(_ path: String) throws(HostError) -> Bool {
+    guard !isOfUsers, let table = path.pieces(at: "/").last.flatMap(MountTable.init(fileName:)) else {
+      return false
+    }
+    let directory = TableDirectories.unitDirectory(
+      forTablesIn: path.contains("/") ? WorkingFolder.parent(of: path) : ".")
+    let range = try folder(directory, isFound: !places.paths.contains(path))
+    guard let entry = entries[range].first(where: { $0.path == table.rawValue }) else {
+      passed.append(LeftOut(path, .unreadable))
+      return true
+    }
+    asked.insert(entry.source)
+    return true
   }
 
   /// Asks about all units of a directory, and about each source of theirs that no build has made a unit of.
@@ -296,7 +331,13 @@ struct UnitFolders {
     var reader = UnitReader(
       exchange(&beside.registry, with: SourceRegistry()), installedAs: installedAs, taken: beside.taken)
     try reader.read(WorkingFolder.trimmed(path), place: place.path)
-    return take(reader, beside, isOfUsers: isOfUsers || UnitSearch.isOfUsers(place.path), isFound: isFound)
+    let hasUserUnits = isOfUsers || UnitSearch.isOfUsers(place.path)
+    if !hasUserUnits,
+      let tables = TableDirectories.tableDirectory(forUnitsIn: WorkingFolder.trimmed(path), place: place.path)
+    {
+      reader.readTables(in: tables.shown, place: tables.place, systemdVersion: places.systemdVersion)
+    }
+    return take(reader, beside, isOfUsers: hasUserUnits, isFound: isFound)
   }
 
   private mutating func take(
@@ -349,8 +390,16 @@ struct UnitFolders {
     if !isOfUsers, !lacksSystemUnits, try !reader(ofRoot: root, isOfUsers: true).entries.isEmpty {
       passed.append(LeftOut("the units of users", .otherManager))
     }
-    let range = take(found, beside, isOfUsers: isOfUsers || lacksSystemUnits)
-    guard !ask(about: range, where: { _ in true }), beside.files.isEmpty else { return }
+    let unitCount = found.entries.count
+    if !isOfUsers, !lacksSystemUnits || found.entries.isEmpty {
+      let shown = (root == "/" ? "" : WorkingFolder.trimmed(root)) + "/etc"
+      found.readTables(in: shown, place: "/etc", systemdVersion: places.systemdVersion)
+    }
+    passed += found.leftOut
+    let range = take(found, beside, isOfUsers: isOfUsers || lacksSystemUnits && unitCount > 0)
+    guard !ask(about: range, where: { _ in true }), beside.files.isEmpty, range.count == unitCount else {
+      return
+    }
     throw noUnits(
       in: root, range,
       help: """
@@ -378,7 +427,8 @@ struct UnitFolders {
   }
 
   private static func mayBeUnit(_ name: String) -> Bool {
-    name.utf8.contains(UInt8(ascii: "/")) || UnitName(name) != nil || isUnit(name)
+    guard MountTable(rawValue: name) == nil else { return false }
+    return name.utf8.contains(UInt8(ascii: "/")) || UnitName(name) != nil || isUnit(name)
       || UnitName.resembled(by: name) != nil
   }
 

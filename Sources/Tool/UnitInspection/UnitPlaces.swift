@@ -1,6 +1,7 @@
 public import Diagnostics
 internal import Host
 public import ProgramSources
+internal import UnitGraphs
 
 /// Where a command line says that units are.
 public struct UnitPlaces: Sendable {
@@ -19,6 +20,10 @@ public struct UnitPlaces: Sendable {
   var installedAs: [String: [String]] = [:]
   /// Whether a path that lacks a unit's name is read as a unit or drop-in if it starts like one.
   var namesUnnamedFiles: Bool = true
+  /// The files that a playbook installs for the manager of a user, by `place(of:)`.
+  var filesOfUsers: Set<String> = []
+  /// The systemd whose dependencies the graph has.
+  var systemdVersion: SystemdVersion = .unknown
   /// Whether a path may have no units.
   var mayBeEmpty: Bool = false
   /// Whether the files of networkd, tmpfiles.d and sysusers.d are read too. Quadlets always are, for their services.

@@ -18,7 +18,7 @@ struct UnitReader {
   private(set) var scripts: Set<SourceID> = []
   /// Further sources of units that there is a source of already.
   private(set) var alternatives: [Alternative] = []
-  /// Drop-ins that get another name when they are installed.
+  /// Drop-ins that get another name when they are installed, and tables that cannot be read.
   private(set) var leftOut: [LeftOut] = []
   /// The names under which files are installed, by their place.
   private let installedAs: [String: [String]]
@@ -73,6 +73,9 @@ struct UnitReader {
   /// The layer of services that are made of other files: a unit file of that name counts for more.
   static let madeLayer = linkedLayer - 1
 
+  /// The layer of what generators write, which comes after /etc and before /usr.
+  private static let generatorLayer: Int = UnitSearchPath.system.firstIndex(of: "/run/systemd/generator") ?? 0
+
   /// With a root, links are followed inside it.
   init(
     _ registry: SourceRegistry, root: String? = nil, isOfUsers: Bool = false,
@@ -110,6 +113,34 @@ struct UnitReader {
     }
     guard searchPath == UnitSearchPath.system, !entries.isEmpty else { return }
     readScripts(shown: (root == "/" ? "" : root) + GeneratedUnits.scriptDirectory)
+  }
+
+  /// Reads one directory of units whose links lead where they say, as those of a built NixOS system do.
+  mutating func readInstalled(_ shown: String, place: String) throws(HostError) {
+    searched = [place]
+    try read(Directory(shown: shown, place: place))
+  }
+
+  /// Reads the fstab and the crypttab of a directory, from which systemd's generators make units.
+  mutating func readTables(in shown: String, place: String, systemdVersion: SystemdVersion) {
+    let directory = Directory(shown: shown, place: place)
+    for table in MountTable.allCases {
+      let found = paths.place(of: place + "/" + table.fileName)
+      if case .failure(.missing) = found { continue }
+      if case .success(let file) = found, file.kind != .file { continue }
+      guard case .success(let file) = found,
+        let bytes = try? HostFile.read(paths.host(file.path), limit: Self.maximumBytes)
+      else {
+        leftOut.append(LeftOut(directory.shown(table.fileName), .unreadable))
+        continue
+      }
+      var entry = UnitFolderEntry(
+        path: table.rawValue, content: .file(bytes),
+        source: registry.register(directory.shown(table.fileName)),
+        layer: Self.generatorLayer)
+      entry.systemdVersion = systemdVersion
+      entries.append(entry)
+    }
   }
 
   /// Takes the services that are made of the root's init scripts, unless a unit file has their name.

@@ -1,11 +1,14 @@
 internal import CompanionLint
 internal import Host
 internal import SystemdUnits
+internal import UnitGraphs
 
 /// Finds the directories of units below one, and notes what it does not look into.
 struct UnitSearch {
   /// In order of path, without the directory that was searched.
   private(set) var directories: [String] = []
+  /// The files named fstab or crypttab.
+  private(set) var tables: [String] = []
   private(set) var leftOut: [LeftOut] = []
   /// Files that are units whatever their names, by their place.
   private let installedAs: Set<String>
@@ -67,6 +70,7 @@ struct UnitSearch {
         hasUnits = hasUnits || depth > 0 && Self.hasDropIns(path)
       case .directory where depth >= Self.deepest: leftOut.append(LeftOut(path, .beyondLimit))
       case .directory: open.append((path, depth + 1))
+      case .file where MountTable(fileName: entry.name[...]) != nil: tables.append(path)
       case .link where UnitName(entry.name) != nil:
         hasUnits = hasUnits || FileContents.hasUnitSection(Self.text(at: path))
       case .link where !Self.isPartOfUnit(entry.name):

@@ -26,6 +26,10 @@ public struct HostUnits: Sendable {
   var root: String?
   /// Whether these are another host's units, one of them from a different source.
   var isAlternative = false
+  /// Whether it is a single file, whose name as a unit is made up.
+  var hasUnknownName: Bool = false
+  /// The built NixOS system that the units belong to.
+  var system: BuiltSystem?
   /// The directories that it was joined of.
   var parts: [HostUnits] = []
   /// Tells whether another directory of units, given by its absolute path, is for other hosts.
@@ -90,11 +94,18 @@ public struct UnitSelection: Sendable {
   public init(_ places: UnitPlaces, registry: SourceRegistry = SourceRegistry()) throws(CommandFailure) {
     self.registry = registry
     if places.hasNodes { try addNodes(places) }
-    if places.root != nil || !places.paths.isEmpty { try addFiles(places) }
+    var others = places
+    for path in places.paths where places.tree == nil {
+      if try addSystem(at: path, places) { others.paths.removeAll { $0 == path } }
+    }
+    if let root = places.root, try addSystem(at: root, places) { others.root = nil }
+    if others.root != nil || !others.paths.isEmpty { try addFiles(others) }
     for index in hosts.indices {
       hosts[index].registry = self.registry
       if hosts[index].node == nil, !hosts[index].isAlternative { hosts[index].loaded = hosts[index].set }
       if places.isClosed { hosts[index].stock = .none }
+      hosts[index].stock.systemdVersion =
+        hosts[index].system.map { SystemdVersion($0.systemdVersion) } ?? places.systemdVersion
     }
   }
 
@@ -156,6 +167,20 @@ public struct UnitSelection: Sendable {
     }
   }
 
+  /// Adds the managers of a built NixOS system, and returns `false` for any other path.
+  private mutating func addSystem(at path: String, _ places: UnitPlaces) throws(CommandFailure) -> Bool {
+    guard let system = try BuiltSystem(at: path) else { return false }
+    let managers: [StockKnowledge.Manager] =
+      places.isOfUsers ? [.user] : places.isOneHost ? [.system] : [.system, .user]
+    for manager in managers {
+      guard let host = try system.host(for: manager, registering: &registry, leftOut: &leftOut) else {
+        continue
+      }
+      hosts.append(host)
+    }
+    return true
+  }
+
   private mutating func addFiles(_ places: UnitPlaces) throws(CommandFailure) {
     var folders = UnitFolders(registry, places)
     if let root = places.root { try folders.addRoot(root) }
@@ -168,7 +193,6 @@ public struct UnitSelection: Sendable {
     registry = folders.registry
     let asked = places.paths.isEmpty ? nil : folders.asked
     let isWhole: Bool = places.root != nil && !places.isPackage
-    leftOut = folders.leftOut
     startsWithNamed = folders.hasNamedUnits
     let found = folders.hosts
     let beside: [HostCompanions] = found.map {
@@ -178,7 +202,7 @@ public struct UnitSelection: Sendable {
     for (host, companions) in zip(found, beside) {
       let entries =
         host.entries.filter { !places.isClosed || $0.layer < UnitReader.linkedLayer } + companions.entries
-      var stock = host.isOfUsers ? StockKnowledge.user : .standard
+      var stock = host.isOfUsers ? StockKnowledge.user : .standard(for: places.systemdVersion)
       stock.projectUnits = projectUnits
       stock.isInSystemDirectory =
         host.entries.first.flatMap { registry.path(of: $0.source) }.map(UnitSearch.isOfSystem) ?? false
@@ -192,6 +216,13 @@ public struct UnitSelection: Sendable {
           isAlternative: host.source != nil,
           stock: isWhole ? stock : stock.amongOthers,
           linkedFiles: folders.linkedFiles, scripts: folders.scripts, companions: companions))
+    }
+    for file in folders.leftOut {
+      if places.wantsCompanions, let unit = UnnamedUnit(file) {
+        hosts.append(unit.host(registering: &registry))
+      } else {
+        leftOut.append(file)
+      }
     }
   }
 }

@@ -7,7 +7,7 @@ extension Diagnostic {
   public var holdsAcrossDirectories: Bool {
     if isPath { return true }
     // It takes the place of a warning, which a baseline may list.
-    if code == NetworkOnline.leftToOthers.code { return true }
+    if code == NetworkOnline.leftToOthers.code || code == NetworkOnline.leftToRestarts.code { return true }
     guard severity > .note, let entry = UnitLintRules.byCode[code]?.entry else { return false }
     if case .host = entry.check { return false }
     return code != ConflictRules.enabled.code && code != MaskedUnits.rule.code

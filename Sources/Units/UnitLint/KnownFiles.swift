@@ -17,8 +17,8 @@ public struct KnownFiles: Sendable {
   public var created: Set<String> = []
   /// Units that udev has the manager start when a device appears (systemd.device(5), SYSTEMD_WANTS=).
   public var startedByDevices: Set<String> = []
-  /// The mount units that the lines of fstab become; `nil` when nobody looked.
-  public var mountsOfFstab: Set<String>?
+  /// Whether the graph has all mounts that the host's fstab declares.
+  public var isFstabKnown: Bool = false
   /// The unit files themselves, where somebody looked at their modes.
   public var unitFiles: [SourceID: KnownFile] = [:]
   /// The accounts; `nil` when nobody looked.

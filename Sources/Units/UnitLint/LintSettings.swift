@@ -13,6 +13,8 @@ public struct LintSettings: Sendable {
   public var systemdVersion = 252
   /// Whether somebody said which systemd the units are for. Otherwise what is newer is worth a note only.
   public var isVersionGiven = false
+  /// Whether the hosts have a package, or a service of an unknown one. Usual packages that are not named are assumed.
+  public var hostPackages: [String: Bool] = [:]
   /// The severities that the project has chosen.
   public var severities: [Code: Severity] = [:]
   /// What the project's build replaces, besides the forms that every project may use.
@@ -28,6 +30,11 @@ public struct LintSettings: Sendable {
   /// The files of the host that are known, for rules that follow paths.
   public var files = KnownFiles()
 
+  /// Whether the files' names are made up, so that only rules about single lines run.
+  public var judgesOnlyLines: Bool = false
+  /// Which lines of a NixOS system are the user's own, or `nil` if all files are.
+  public var definitions: OwnDefinitions?
+
   /// Whether every setting of the sandbox that a service lacks is a note (SE013).
   public var reportsHardening = false
 
@@ -41,6 +48,12 @@ public struct LintSettings: Sendable {
   public func isReported(_ code: Code) -> Bool {
     let isNamed: (String) -> Bool = code.isNamed(by:)
     return (selected.isEmpty || selected.contains(where: isNamed)) && !ignored.contains(where: isNamed)
+  }
+
+  /// Returns whether a finding is a cycle that needs a package which the hosts lack.
+  public func assumesAbsentPackage(_ finding: Diagnostic) -> Bool {
+    !finding.assumedPackages.isEmpty
+      && finding.assumedPackages.allSatisfy { $0.contains { hostPackages[$0] == false } }
   }
 
   /// A finding with the severity that the project has chosen, or else with the setting that would choose one.

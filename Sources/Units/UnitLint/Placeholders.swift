@@ -149,7 +149,7 @@ extension UnitSource {
 
 extension UnitRule.Check {
   /// Whether a line of a file is enough to judge.
-  fileprivate var isOfLines: Bool {
+  var isOfLines: Bool {
     switch self {
     case .setting, .settings, .values, .command, .file: true
     case .unit, .units, .host: false

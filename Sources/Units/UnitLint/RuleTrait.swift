@@ -38,6 +38,12 @@ extension UnitRule {
     }
   }
 
+  /// Whether the rule needs neither the name of a file nor anything beyond it.
+  var judgesOwnLine: Bool {
+    check.isOfLines && !missesSomething
+      && !traits.contains { if case .restsOnFileName = $0 { true } else { false } }
+  }
+
   /// The rule and those that were split from it.
   var rules: [Rule] { [rule] + splits }
 }

@@ -31,7 +31,9 @@ public enum UnitLint {
   public static func run(
     _ graph: UnitGraph, asked: Set<SourceID>?, _ settings: LintSettings, stock: StockKnowledge = .standard
   ) -> Report {
-    let cycles = CycleSurvey(of: graph, asked: asked, settings: settings, stock: stock)
+    let cycles =
+      settings.judgesOnlyLines
+      ? CycleSurvey() : CycleSurvey(of: graph, asked: asked, settings: settings, stock: stock)
     let context = LintContext(graph, asked: asked, settings, stock: stock, cycles: cycles)
     var report = Report()
     let checks = LintChecks.running(in: context)

@@ -15,3 +15,8 @@ public enum UnitLintRules {
     syntax + graph + install + commands + lifeCycle + variables + security + templates + dropIns
     + triggers + mounts
 }
+
+extension UnitLintRules {
+  /// The rules that hold only where programs are in /usr/bin, and where sh is not bash.
+  public static let assumingDebian: [Code] = [AssignedValues.narrow.code, BashWords.rule.code]
+}

@@ -110,7 +110,10 @@ final class LintContext: Sendable {
   var isOpen: Bool { stock.isOpen }
 
   /// Whether a rule is switched on, and has what it needs.
-  func runs(_ rule: Rule) -> Bool { settings.isReported(rule.code) && !(rule.needs == .root && isOpen) }
+  func runs(_ rule: Rule) -> Bool {
+    settings.isReported(rule.code) && !(rule.needs == .root && isOpen)
+      && (!settings.judgesOnlyLines || UnitLintRules.byCode[rule.code]?.entry.judgesOwnLine == true)
+  }
 
   /// Whether a user's manager starts the units.
   var isUser: Bool { stock.manager == .user }
@@ -119,7 +122,7 @@ final class LintContext: Sendable {
   func isAlso(_ name: UnitName) -> Bool { enabledAlong.contains(name.description) }
 
   func isAsked(_ fragment: UnitFragment) -> Bool {
-    guard let asked, let source = fragment.source?.source else { return true }
+    guard let asked, let source = fragment.source?.source ?? set.table(of: fragment) else { return true }
     return asked.contains(source)
   }
 

@@ -13,7 +13,7 @@ struct Verdicts {
     let held: [Diagnostic] = Suppressions.apply(to: found.diagnostics.filter(verdicts.holds), context)
     var report: Report = Report()
     for finding in verdicts.withoutConsequences(held.filter(verdicts.isCertain)) {
-      report.add(verdicts.weighed(finding))
+      if let finding = verdicts.attributed(finding) { report.add(finding) }
     }
     return report
   }
@@ -27,6 +27,11 @@ struct Verdicts {
 
   private func holds(_ finding: Diagnostic) -> Bool {
     guard let (rule, entry) = UnitLintRules.byCode[finding.code], context.runs(rule) else { return false }
+    // Of a unit that a generator writes, only the dependencies in the options of its line are the author's.
+    if let span = finding.span, context.set.tables[span.source] != nil {
+      return finding.isOrderingCycle
+        || context.set.option(at: span) != nil && MissingUnits.codes.contains(finding.code)
+    }
     guard let span = finding.span, let source = files[span.source]?.source else { return true }
     return context.placeholders.leave(span, of: entry, in: source)
       || finding.isOrderingCycle && context.placeholders.keepsUnitNames(at: span, in: source)
@@ -77,6 +82,13 @@ struct Verdicts {
       else { return true }
       return end <= start || finding.severity > cause.severity
     }
+  }
+
+  /// Returns a finding with its final severity. In a NixOS system, the settings cannot raise one that is not the user's.
+  private func attributed(_ finding: Diagnostic) -> Diagnostic? {
+    guard let definitions = context.settings.definitions else { return weighed(finding) }
+    guard finding.isOrderingCycle else { return definitions.attributed(weighed(finding), in: context) }
+    return finding.severity == .note ? finding : weighed(finding)
   }
 
   private func weighed(_ finding: Diagnostic) -> Diagnostic {

@@ -31,7 +31,7 @@ class Hooks(LintCase):
         self.write({".pre-commit-config.yaml": f"repos: [{{repo: {self.hooks}, rev: v1.0, hooks: [{{{hook}}}]}}]"}, fresh=False)
         subprocess.run("git init --quiet && git add --all", shell=True, cwd=self.top, check=True)
         result = subprocess.run(
-            ["pre-commit", "run", "--files", *staged], cwd=self.top, capture_output=True, text=True, check=False,
+            ["pre-commit", "run", *(["--files", *staged] if staged else [])], cwd=self.top, capture_output=True, text=True, check=False,
             env=os.environ | {"PATH": f"{IMAGEGEN.parent}:{os.environ['PATH']}", "PRE_COMMIT_HOME": str(self.home / "cache")})
         self.assertEqual(result.returncode, status, result.stdout + result.stderr)
         return result.stdout
@@ -42,9 +42,21 @@ class Hooks(LintCase):
         expected = self.imagegen("lint", ".").stdout
         self.assertIn("warning[GR002]", expected)
         for staged in (["api/api.service"], ["queue/queue.service"], ["api/api.service", "queue/queue.service"]):
-            self.assertIn(expected, self.run_hook(*staged))
+            self.assertIn(expected, self.run_hook(*staged, status=1))
         self.assertNotIn("GR002", self.run_hook("web/web.service"))
-        self.run_hook("queue/queue.service", hook="id: imagegen-lint, args: [--fail-on, warning]", status=1)
+        self.run_hook("queue/queue.service", hook="id: imagegen-lint, args: [--fail-on, error]")
+
+    def test_a_commit_that_only_deletes_a_file_is_checked(self):
+        early = SERVICE.format("").replace("Description=Web", "Before=sysinit.target")
+        self.write({"seed.service": early, "seed.service.d/early.conf": "[Unit]\nDefaultDependencies=no\n",
+                    "broken.service": SERVICE.format("Restrat=always\n"), "notes.txt": ""})
+        subprocess.run(f"git init --quiet && {COMMIT} && git rm --quiet notes.txt", shell=True, cwd=self.top, check=True)
+        self.run_hook()
+        subprocess.run(COMMIT, shell=True, cwd=self.top, check=True)
+        (self.top / "seed.service.d/early.conf").unlink()
+        output = self.run_hook(status=1)
+        self.assertIn("GR003", output)
+        self.assertNotIn("SY001", output)
 
     def test_the_manuals_hook_for_fleets_stops_a_mistake_in_a_profile(self):
         hook = re.search(r"- \{(id: imagegen-lint, .*--all.*)\}", (REPOSITORY / "docs/lint/ci-and-editors.md").read_text())[1]

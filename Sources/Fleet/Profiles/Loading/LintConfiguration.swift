@@ -38,6 +38,8 @@ public struct LintConfiguration: Sendable {
   public var installedAs: [(path: Sourced<String>, name: String)] = []
   /// The systemd that the units are for.
   public var systemdVersion: Int?
+  /// Whether the hosts have a package or a service.
+  public var hostPackages: [(name: Sourced<String>, isPresent: Bool)] = []
   /// The baseline, relative to the folder of the settings.
   public var baseline: String?
 
@@ -86,6 +88,9 @@ public struct LintConfiguration: Sendable {
       entry.value.sourcedText.map { (Sourced(entry.key, entry.origin), $0.value) }
     }
     configuration.systemdVersion = lint[LintKeys.systemdVersion]?.value
+    configuration.hostPackages = lint.section(LintKeys.hostPackages).entries.compactMap { entry in
+      entry.value.value(as: Grammar.boolean).map { (Sourced(entry.key, entry.origin), $0.value) }
+    }
     configuration.baseline = lint[LintKeys.baseline]?.value
     return Checked(configuration, report)
   }

@@ -19,7 +19,9 @@ extension OptionSpec {
     help:
       "allow this key32 to change, although data may be encrypted with it; or a secret that was generated twice"
   )
-  static let failOn: OptionSpec = .init(
-    "fail-on", .choice(FailureLevel.allCases.map(\.rawValue)), defaultValue: "error",
-    help: "exit with 1 if a finding has this severity or higher; cycle means errors and ordering cycles")
+  static func failOn(default level: FailureLevel) -> OptionSpec {
+    OptionSpec(
+      "fail-on", .choice(FailureLevel.allCases.map(\.rawValue)), defaultValue: level.rawValue,
+      help: "exit with 1 if a finding has this severity or higher; cycle means errors and ordering cycles")
+  }
 }

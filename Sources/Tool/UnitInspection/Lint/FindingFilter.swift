@@ -34,7 +34,7 @@ struct FindingFilter {
         }
         finding.severity = max(finding.severity, severity)
         mandatory.add(finding)
-      } else if settings.isReported(finding.code) {
+      } else if settings.isReported(finding.code), !settings.assumesAbsentPackage(finding) {
         finding.severity = severity
         optional.add(finding)
       }

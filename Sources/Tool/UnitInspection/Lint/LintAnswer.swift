@@ -28,7 +28,7 @@ public struct LintAnswer {
   /// The names of the texts that findings point into.
   public let registry: SourceRegistry
   /// The findings that fail the run.
-  public internal(set) var failOn: FailureLevel = .error
+  public internal(set) var failOn: FailureLevel = .cycle
   /// Whether any finding fails the run.
   public var isFailed: Bool { report.diagnostics.contains(where: failOn.includes) }
 

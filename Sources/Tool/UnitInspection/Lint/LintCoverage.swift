@@ -14,11 +14,15 @@ internal import UnitLint
 struct LintCoverage {
   private(set) var units: Int
   private(set) var dropIns: Int
-  /// Files of networkd, tmpfiles.d and sysusers.d. Quadlets count as the units that they become.
+  /// Files of networkd, tmpfiles.d and sysusers.d, fstab and crypttab. Quadlets count as the units that they become.
   let otherFiles: Int
   let directories: Int
   private var nodes: Int
-  private let leftOut: [LeftOut]
+  private var leftOut: [LeftOut]
+  /// The descriptions of the built NixOS systems.
+  private let systems: [String]
+  /// Whether such a system does not say which of its units are the user's own.
+  private let lacksDefinitions: Bool
   /// Templates for which the rules about a whole file did not run.
   private let judgedByLine: [String]
 
@@ -44,6 +48,7 @@ struct LintCoverage {
         host.companions.files.map(\.source).filter { host.files.asked?.contains($0) ?? true }
       }
     ).subtracting(unitFiles).subtracting(dropInFiles)
+      .union(asked.filter { MountTable(rawValue: $0.path) != nil }.map(\.source))
     otherFiles = hosts.reduce(others.count) { $0 + ($1.written?.count ?? 0) }
     let paths: [String] = unitFiles.union(dropInFiles).union(others).compactMap { registry.path(of: $0) }
     let parents: [String] = paths.filter { $0 != UnitPlaces.input }.map { path in
@@ -51,7 +56,11 @@ struct LintCoverage {
     }
     directories = Set(Set(parents).map(Self.directory)).count
     nodes = hosts.count { $0.node != nil }
-    self.leftOut = leftOut
+    self.leftOut =
+      leftOut
+      + Set(hosts.compactMap(\.node).flatMap(\.ownModulePaths)).sorted().map { LeftOut($0, .nixModule) }
+    systems = Set(hosts.compactMap(\.system?.description)).sorted()
+    lacksDefinitions = hosts.contains { $0.system?.hasDefinitions == false }
     self.judgedByLine = judgedByLine.compactMap(registry.path).sorted()
   }
 
@@ -60,6 +69,20 @@ struct LintCoverage {
     units += fleets.unitCount
     dropIns += fleets.dropInCount
     nodes += fleets.nodeCount
+    leftOut += fleets.ownFlakes.map { LeftOut($0, .ownFlake) }
+    leftOut += fleets.ownModules.sorted().map { LeftOut($0, .nixModule) }
+  }
+
+  /// The error for a run that has read no unit, unless its nodes really have none.
+  var nothingRead: Diagnostic? {
+    guard units + dropIns + otherFiles == 0, nodes == 0 || !leftOut.isEmpty else { return nil }
+    let isOfNix = leftOut.contains { [.ownFlake, .nixModule].contains($0.reason) }
+    return Diagnostic(
+      LintRunRules.nothingRead, "no unit was read" + (leftOut.isEmpty ? "" : ": " + Self.describe(leftOut)),
+      at: nil,
+      help: isOfNix
+        ? "run `imagegen check` for the profiles; for the units, run `nixos-rebuild build` and `imagegen lint result`"
+        : "name a unit file, or a directory with units")
   }
 
   /// Drop-ins count for the directory of their unit.
@@ -74,19 +97,30 @@ struct LintCoverage {
     var read: String = "read " + counted(units, "unit")
     if dropIns > 0 { read += (otherFiles > 0 ? ", " : " and ") + counted(dropIns, "drop-in") }
     if otherFiles > 0 { read += " and " + counted(otherFiles, "other file") }
-    if directories > 0 { read += " in \(directories) director\(directories == 1 ? "y" : "ies")" }
+    if !systems.isEmpty {
+      read += " of " + systems.joined(separator: " and ")
+      if lacksDefinitions { read += "; only errors and cycles are reported without nixosModules.lint" }
+    } else if directories > 0 {
+      read += " in \(directories) director\(directories == 1 ? "y" : "ies")"
+    }
     if nodes > 0 { read += (directories > 0 ? " and " : " of ") + counted(nodes, "node") }
     if !judgedByLine.isEmpty {
       read +=
         "; judged \(counted(judgedByLine.count, "template")) only line by line: "
         + judgedByLine.abridged(to: Self.named)
     }
+    return leftOut.isEmpty ? read : read + "; left out " + Self.describe(leftOut)
+  }
+
+  /// Names a few paths for each reason, and all fleets and Nix modules.
+  private static func describe(_ leftOut: [LeftOut]) -> String {
     let groups: [String] = LeftOut.Reason.allCases.compactMap { reason in
       let paths: [String] = leftOut.filter { $0.reason == reason }.map(\.path)
       guard !paths.isEmpty else { return nil }
-      return paths.abridged(to: Self.named) + " (\(reason.rawValue))"
+      let namesAll = reason == .ownFlake || reason == .nixModule
+      return paths.abridged(to: namesAll ? paths.count : named) + " (\(reason.rawValue))"
     }
-    return groups.isEmpty ? read : read + "; left out " + groups.joined(separator: ", ")
+    return groups.joined(separator: ", ")
   }
 
   var members: [JSONValue.Member] {

@@ -65,7 +65,10 @@ struct LintFocus {
       return report.filter(isInvolved)
     }
     // A unit or a link may close a cycle of other units by starting them.
-    let others = run.findings(in: removingNamedFiles(from: hosts)).found.diagnostics.filter(\.isOrderingCycle)
+    var wholeRun = run
+    wholeRun.relevantSources = nil
+    let others = wholeRun.findings(in: removingNamedFiles(from: hosts)).found.diagnostics.filter(
+      \.isOrderingCycle)
     let remaining = Dictionary(
       others.map { (Set($0.related.map(\.message)), $0.severity) }, uniquingKeysWith: max)
     return report.filter { finding in

@@ -5,6 +5,7 @@ internal import FleetModel
 internal import Host
 internal import Pipeline
 internal import Profiles
+internal import UnitLint
 
 /// Carries out a `LintRequest`: reads, fixes, lints, and then filters the findings.
 struct LintJob {
@@ -19,35 +20,39 @@ struct LintJob {
 
   private var selection: UnitSelection { input.selection }
 
-  /// Reads the settings, the units and the baseline.
+  /// Reads the baseline.
   ///
   /// - Parameter findings: The findings of another check, which take the place of the request's units.
-  init(_ request: LintRequest, filtering findings: Report? = nil, registry: SourceRegistry = SourceRegistry())
-    throws(CommandFailure)
-  {
+  init(_ request: LintRequest, input: LintInput, filtering findings: Report? = nil) throws(CommandFailure) {
     self.request = request
-    let places = findings == nil ? request.units : UnitPlaces(profiles: request.units.profiles)
-    input = try LintInput(request, reading: places, registry: registry)
+    self.input = input
     let setup = input.setup
     var registry = input.selection.registry
     baseline =
       try request.task == .writeBaseline
       ? Checked(nil) : BaselineFile(for: setup).read(registering: &registry)
-    if let tree = places.tree {
+    if let tree = input.places.tree {
+      let paths = request.units.paths
       focus = try LintFocus(
-        on: places.paths, and: input.inferred.files(namedIn: places.paths), within: tree,
-        hosts: input.selection.hosts)
+        on: paths, and: input.inferred.files(namedIn: paths), within: tree, hosts: input.selection.hosts)
     } else {
       focus = nil
     }
-    run = LintRun(setup: setup, registry: registry)
+    run = LintRun(setup: setup, registry: registry, relevantSources: focus?.sources)
     filter = FindingFilter(for: run)
     if let findings { filter.add(findings) }
   }
 
   mutating func answer() throws(CommandFailure) -> LintAnswer {
     var answer = LintAnswer(hosts: selection.hosts, leftOut: selection.leftOut, registry: run.registry)
-    if let root = request.units.root, !request.units.isPackage, !RootSurvey.hasShell(root) {
+    if let system = selection.hosts.lazy.compactMap(\.system).first,
+      [.fix, .showFixes].contains(request.task)
+    {
+      throw .usage(
+        "\(system.directory) is a built NixOS system, whose units cannot be changed",
+        help: "run lint without --fix and --diff, and edit the options in your Nix files")
+    }
+    if let root = input.root, !request.units.isPackage, !RootSurvey.hasShell(root) {
       answer.rootWithoutShell = root
     }
     answer.coverage.add(try checkProfiles())
@@ -59,6 +64,10 @@ struct LintJob {
 
     answer.report = run.setup.findings
     answer.report.merge(filter.mandatory)
+    if request.requiresUnits, !filter.hasProfileErrors, let error = nothingRead(in: answer) {
+      answer.report.add(error)
+      if request.task == .writeBaseline { return answer }
+    }
     if request.task == .writeBaseline {
       // An error in a profile hides other findings, which the baseline would lose.
       if !filter.hasProfileErrors {
@@ -77,6 +86,16 @@ struct LintJob {
       answer.security = SecurityTable(fleetHosts + (focus?.narrow(answer.hosts) ?? answer.hosts))
     }
     return answer
+  }
+
+  /// Returns the error for a run that has read none of the files, or none of the fleets, that it was asked for.
+  private func nothingRead(in answer: LintAnswer) -> Diagnostic? {
+    guard let focus, focus.sources.isEmpty, !request.units.hasNodes else {
+      return answer.coverage.nothingRead
+    }
+    return Diagnostic(
+      LintRunRules.nothingRead, "no unit was read in " + request.units.paths.abridged(), at: nil,
+      help: "name a unit file, or add --pre-commit to skip other files")
   }
 
   /// Passes the findings about profiles, and about the units of whole fleets, to the filter.

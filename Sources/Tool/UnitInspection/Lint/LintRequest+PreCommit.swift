@@ -1,35 +1,86 @@
-public import Diagnostics
+internal import Diagnostics
 internal import Host
 internal import Profiles
 internal import SystemdUnits
+internal import UnitGraphs
+internal import UnitLint
 internal import YAMLSources
 
 extension LintRequest {
-  /// Returns the request without the paths for which a lint of the whole tree can have no finding, or `nil` if it then
-  /// has nothing to check.
+  /// Reads the tree, and returns the request for the files of a commit that can have findings, or `nil` if there are none.
   ///
-  /// pre-commit passes every staged file, because only the linter knows which of them become units.
-  public func withoutUnrelatedFiles() throws(CommandFailure) -> LintRequest? {
-    guard let tree = units.tree, !Self.hookSelectsFiles else { return self }
-    var whole = self
-    whole.units.paths = [tree]
-    (whole.units.nodes, whole.units.includesAllNodes) = ([], false)
-    let input = try LintInput(whole, reading: whole.units, registry: SourceRegistry())
-    let related = Self.placesOfRelatedFiles(in: input)
-
+  /// pre-commit passes every staged file, because only the linter knows which of them become units. It passes no
+  /// deleted file, so git is asked for those.
+  func narrowedToCommit() throws(CommandFailure) -> (request: LintRequest, input: LintInput)? {
+    let read = { (request: LintRequest) throws(CommandFailure) in
+      try LintInput(request, reading: request.units, registry: SourceRegistry())
+    }
+    guard let tree = units.tree else { return (self, try read(self)) }
+    let deleted = try Self.deletedUnits(in: tree)
+    guard !units.paths.isEmpty || !deleted.isEmpty else { return nil }
+    let takesAllFiles = Self.hookSelectsFiles
     var request = self
-    request.units.namesUnnamedFiles = false
+    request.units.namesUnnamedFiles = takesAllFiles
+    if units.paths.isEmpty { request.units.paths = [tree] }
+    let input = try read(request)
+
+    let related = Self.placesOfRelatedFiles(in: input)
     request.units.paths = []
     for path in units.paths {
       let status: FileStatus?
       do throws(HostError) { status = try HostFile.status(path) } catch { throw .environment(error) }
-      if status == nil || status?.kind == .directory || related.contains(UnitPlaces.place(of: path)) {
+      if takesAllFiles || status == nil || status?.kind == .directory
+        || related.contains(UnitPlaces.place(of: path))
+      {
         request.units.paths.append(path)
       }
     }
-    guard request.units.paths.isEmpty else { return request }
-    request.units.tree = nil
-    return units.hasNodes ? request : nil
+    request.units.paths += Self.files(in: input, referringTo: deleted)
+    if request.units.paths.isEmpty {
+      request.units.tree = nil
+      return units.hasNodes ? (request, try read(request)) : nil
+    }
+    // Without the other files, the remaining ones may share the settings of a subdirectory.
+    var registry = SourceRegistry()
+    let hasSameSettings = try LintSetup(request, &registry).folder == input.setup.folder
+    return (request, hasSameSettings ? input : try read(request))
+  }
+
+  /// Returns the units whose files, drop-ins or links the last commit has, and the work tree lacks.
+  private static func deletedUnits(in tree: String) throws(CommandFailure) -> Set<UnitName> {
+    let git = Git(directory: tree)
+    // Before the first commit, and outside a repository, nothing can be deleted.
+    guard git.line("rev-parse", "--quiet", "--verify", "HEAD") != nil else { return [] }
+    let paths: [String]
+    do {
+      paths = try git.records(["diff-index", "--name-only", "--diff-filter=D", "--relative", "-z", "HEAD"])
+    } catch {
+      throw CommandFailure(
+        status: .environment, message: "git cannot list the deleted files: \(error.message)",
+        help: "run `git status` to see what is wrong with the repository")
+    }
+    let names = paths.flatMap { $0.pieces(at: "/").suffix(2) }.map { component in
+      let name = String(component)
+      let isDirectory = UnitSearch.isPartOfUnit(name)
+      return isDirectory ? name.pieces(at: ".").dropLast().joined(separator: ".") : name
+    }
+    return Set(names.compactMap { UnitName($0) ?? UnitSourceNames.variant($0)?.unit })
+  }
+
+  /// Returns the paths of the files that belong to some units, start them or name them.
+  private static func files(in input: LintInput, referringTo units: Set<UnitName>) -> [String] {
+    guard !units.isEmpty else { return [] }
+    let entries = input.selection.hosts.flatMap { host in
+      host.files.entries.filter { host.files.asked?.contains($0.source) ?? true }
+    }
+    let referring = entries.filter { entry in
+      units.contains { unit in
+        if entry.path.hasPrefix(unit.withoutType + ".") || entry.path.hasSuffix("/\(unit)") { return true }
+        guard case .file(let bytes) = entry.content else { return false }
+        return String(decoding: bytes, as: UTF8.self).has(words: unit.description)
+      }
+    }
+    return Set(referring.compactMap { input.selection.registry.path(of: $0.source) }).sorted()
   }
 
   /// Returns the files that are linted or give them names, the settings, and the files that are left out although they are named like units.

@@ -25,6 +25,8 @@ public struct LintRequest: Sendable {
   public var failOn: FailureLevel?
   public var baseline: String?
   public var systemdVersion: Int?
+  /// Whether it is an error if no unit is read.
+  public var requiresUnits: Bool = false
   /// Whether the exposure of services is computed.
   public var showsSecurity = false
 
@@ -39,7 +41,14 @@ public struct LintRequest: Sendable {
 
   /// Lints, and writes files where the task asks for it.
   public func answer() throws(CommandFailure) -> LintAnswer {
-    var job = try LintJob(self)
+    var job = try LintJob(self, input: LintInput(self, reading: units, registry: SourceRegistry()))
+    return try job.answer()
+  }
+
+  /// Lints what a commit changes, or returns `nil` if none of its files has to do with units.
+  public func answerForCommit() throws(CommandFailure) -> LintAnswer? {
+    guard let (request, input) = try narrowedToCommit() else { return nil }
+    var job = try LintJob(request, input: input)
     return try job.answer()
   }
 
@@ -47,7 +56,8 @@ public struct LintRequest: Sendable {
   public func answer(filtering findings: Report, registry: SourceRegistry) throws(CommandFailure)
     -> LintAnswer
   {
-    var job = try LintJob(self, filtering: findings, registry: registry)
+    let input = try LintInput(self, reading: UnitPlaces(profiles: units.profiles), registry: registry)
+    var job = try LintJob(self, input: input, filtering: findings)
     return try job.answer()
   }
 }

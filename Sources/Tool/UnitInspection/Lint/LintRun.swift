@@ -13,6 +13,8 @@ struct LintRun {
   let setup: LintSetup
   /// The names of all texts.
   let registry: SourceRegistry
+  /// If set, directories and graphs that have none of these files are not linted.
+  var relevantSources: Set<SourceID>?
 
   /// What is found in the units of all hosts, less what the settings leave out, and notes on exceptions in vain.
   ///
@@ -39,11 +41,20 @@ struct LintRun {
 
   private func lint(_ host: HostUnits) -> Report {
     if let node = host.node { return lint(host, of: node) }
-    let report = setup.installation.findings(in: host, setup.settings) { host, settings in
-      HostTemplates(of: host).findings(settings) { host, settings in
-        host.companions.lint(with: host.set, asked: host.files.asked, settings, stock: host.stock)
-      }
+    if let relevantSources, !host.sources.contains(where: { relevantSources.contains($0.source) }) {
+      return Report()
     }
+    if let system = host.system { return system.findings(in: host, settings: setup.settings) }
+    var settings = setup.settings
+    settings.judgesOnlyLines = host.hasUnknownName
+    let lintFiles = { (host: HostUnits, settings: LintSettings) in
+      host.companions.lint(with: host.set, asked: host.files.asked, settings, stock: host.stock)
+    }
+    var report = setup.installation.findings(in: host, settings) { host, settings in
+      HostTemplates(of: host).findings(settings, lint: lintFiles)
+    }
+    guard !host.hasUnknownName else { return UnnamedUnit.lowered(report) }
+    report.merge(PossibleDependencies(of: host).cycles(besides: report, settings: settings, lint: lintFiles))
     return GeneratedUnits.judged(report, in: host.scripts)
   }
 

@@ -5,6 +5,7 @@ internal import FleetModel
 internal import Host
 internal import Profiles
 internal import SystemdUnits
+internal import UnitGraphs
 internal import UnitLint
 
 /// What a run of the linter is to do: `.imagegen.yaml`, and the command line, which counts for more.
@@ -12,7 +13,7 @@ struct LintSetup {
   /// What the linter is told.
   private(set) var settings = LintSettings()
   /// The findings that fail the run.
-  private(set) var failOn: FailureLevel = .error
+  private(set) var failOn: FailureLevel = .cycle
   /// What is left out of some files, and where it says so.
   private(set) var exceptions: [LintConfiguration.Exception] = []
   /// The folder that the settings are about; `nil` without settings.
@@ -133,6 +134,7 @@ struct LintSetup {
     }
     if let version = configuration.systemdVersion { target(version) }
     weigh(by: configuration)
+    for (name, isPresent) in configuration.hostPackages { takePackage(name, isPresent: isPresent) }
     settings.placeholders = configuration.placeholders
     for (path, name) in configuration.installedAs {
       let found: String = UnitPlaces.place(of: WorkingFolder.parent(of: file) + "/" + path.value)
@@ -145,6 +147,21 @@ struct LintSetup {
     }
     if let level = configuration.failOn { failOn = level }
     baseline = configuration.baseline.flatMap { name in folder.map { place.shown($0 + "/" + name) } }
+  }
+
+  private mutating func takePackage(_ name: Sourced<String>, isPresent: Bool) {
+    let unit = UnitName(name.value)
+    let provider = unit.flatMap { SystemPackage.providers(of: $0).first }
+    if SystemPackage.names.contains(name.value) || unit?.type == .service && provider == nil {
+      settings.hostPackages[name.value] = isPresent
+      return
+    }
+    let meant = provider?.name ?? Suggestion.nearest(to: name.value, in: SystemPackage.names)
+    report.add(
+      Diagnostic(
+        LintRunRules.unknownPackage, "\(name.value) is not a package whose units are known", at: name.span,
+        help: meant.map { "write \($0)" }
+          ?? "name its service, as in db.service, or one of: " + SystemPackage.names.joined(separator: ", ")))
   }
 
   private mutating func weigh(by configuration: LintConfiguration) {

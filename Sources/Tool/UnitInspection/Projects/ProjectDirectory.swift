@@ -31,7 +31,7 @@ struct ProjectDirectory {
     let isLikelyUser: Bool = host.directory?.split(separator: "/").last == "user" || set.seemsOfUsers
     manager = host.stock.manager == .user ? .user : isLikelyUser ? .likelyUser : .system
     let paths: [String] = host.files.entries.filter { $0.layer < UnitReader.linkedLayer }.map(\.path)
-    files = Set(paths.filter { UnitName($0) != nil })
+    files = Set(paths.filter { UnitName($0) != nil || MountTable(rawValue: $0) != nil })
       .union(set.dropInFolders.flatMap(\.fragments).filter { !Self.isRenamed($0, in: host) }.map(\.path))
     for unit in set.units {
       if files.contains(unit.name.description) { provided.insert(unit.name.description) }
@@ -52,6 +52,9 @@ struct ProjectDirectory {
     }
     named.subtract(provided)
   }
+
+  /// The directory that has the Ansible role to which it belongs.
+  var rolesDirectory: String? { WorkingFolder.parent(ofLast: ["roles"], in: path) }
 
   /// Returns whether a drop-in gets its name when it is installed. Roles often choose the same one, `override.conf`, which
   /// does not show that they are for different hosts.

@@ -15,18 +15,22 @@ enum ProjectFindings {
   static func of(_ hosts: [HostUnits], lint: (HostUnits) -> Report) -> Report {
     var hosts = hosts
     var graphs: [HostUnits] = []
+    // These count only for their cycles.
+    var doubtfulGraphs: [HostUnits] = []
     if hosts.count > 1 {
       let mentions = mentionsOfServices(in: hosts)
       for var project in UnitProject.all(of: hosts) {
         project.introduceDirectories(mentions: mentions)
         for (position, host) in zip(project.positions, project.hosts) { hosts[position] = host }
         graphs += project.graphs
+        doubtfulGraphs += project.graphsOfRivalRoles
       }
+      doubtfulGraphs += UnitProject.graphsOfAllUserUnits(in: hosts)
     }
     let alone: Report = hosts.reduce(into: Report()) { $0.merge(lint($1)) }
-    let userGraphs = hosts.count > 1 ? UnitProject.graphsOfAllUserUnits(in: hosts) : []
     let together =
-      graphs.flatMap { lint($0).diagnostics } + userGraphs.flatMap { lint($0).diagnostics.filter(\.isPath) }
+      graphs.flatMap { lint($0).diagnostics }
+      + doubtfulGraphs.flatMap { lint($0).diagnostics.filter(\.isPath) }
     guard !graphs.isEmpty || !together.isEmpty else { return alone }
     var worst: [Key: Severity] = [:]
     func record(_ finding: Diagnostic) {

@@ -86,6 +86,14 @@ struct ProjectLayout {
     return holders.allSatisfy { isRival($0, of: index) }
   }
 
+  /// Returns the Ansible roles beside a directory's own that repeat one of its files, and alone have a unit that it names.
+  func rivalRoles(neededBy index: Int) -> [Int] {
+    guard let roles = directories[index].rolesDirectory else { return [] }
+    let names = directories[index].named.filter { isOnlyOfRivals($0, of: index) }
+    let holders = names.compactMap { allProviders[$0] }.filter { $0.count == 1 }.joined()
+    return Set(holders).filter { directories[$0].rolesDirectory == roles }.sorted()
+  }
+
   /// Returns whether two directories, or the environments that they do not share, repeat a file.
   func isRival(_ other: Int, of index: Int) -> Bool {
     let sharedCount = zip(environments[index], environments[other]).prefix { $0 == $1 }.count

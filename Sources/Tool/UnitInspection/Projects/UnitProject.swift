@@ -44,7 +44,8 @@ public struct UnitProject {
   {
     let workingDirectory = WorkingFolder()
     let open = hosts.indices.filter {
-      hosts[$0].node == nil && hosts[$0].root == nil && !hosts[$0].files.entries.isEmpty
+      hosts[$0].node == nil && hosts[$0].root == nil && !hosts[$0].hasUnknownName
+        && !hosts[$0].files.entries.isEmpty
     }
     let read = open.map {
       (position: $0, directory: ProjectDirectory(hosts[$0], workingDirectory: workingDirectory))
@@ -64,6 +65,17 @@ public struct UnitProject {
 
   /// One for each environment of several directories, or that is tied to others. No file is asked about in two.
   var graphs: [HostUnits] { layout.groups.compactMap(graph(of:)) }
+
+  /// The graphs of two roles that repeat a unit, although one needs the other. One host may well have both.
+  var graphsOfRivalRoles: [HostUnits] {
+    hosts.indices.flatMap { index in
+      layout.rivalRoles(neededBy: index).compactMap { rival in
+        var other = hosts[rival]
+        other.files.entries.removeAll { directories[index].files.contains($0.path) }
+        return HostUnits(joining: [hosts[index], other])
+      }
+    }
+  }
 
   /// Tells each host what the directories that may be installed with it have and name.
   ///

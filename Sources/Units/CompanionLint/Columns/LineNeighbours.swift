@@ -117,7 +117,7 @@ extension Findings {
       let isOwn: Bool = unit.name.prefix.contains(top) || top.contains(unit.name.prefix)
       let waits: Bool = unit.values(.after).flatMap(UnitWords.plain).contains { !$0.hasSuffix(".target") }
       guard !top.isEmpty, !path.contains("%"), !top.contains("."), !Self.runtimeNames.contains(top),
-        !made.contains(top), !settings.isInOtherText("d /run/\(top)"),
+        !made.contains(top), !isCreatedInOtherText(top),
         isOwn || !waits, set.paths["/run/" + top] == nil, !settings.files.created.contains("/run/" + top),
         !set.paths.keys.contains(where: {
           NameLikeness.isMisspelt(String(top), for: String($0.trimmingPrefix("/run/")))
@@ -127,6 +127,13 @@ extension Findings {
         TmpfilesRules.missingPath, "nothing creates this directory, and it is gone after each boot", at: span,
         help: "remove it here and write RuntimeDirectory=\(path), or put a - before it if it may be missing",
         unit: unit.name.description)
+    }
+  }
+
+  /// Returns whether a file that is not linted has a line of tmpfiles.d for a directory in /run.
+  private func isCreatedInOtherText(_ name: Substring) -> Bool {
+    ["d", "D", "v", "q", "Q"].contains { type in
+      ["/run/", "/var/run/", "%t/"].contains { settings.isInOtherText("\(type) \($0)\(name)") }
     }
   }
 

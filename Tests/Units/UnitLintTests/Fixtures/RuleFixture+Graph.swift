@@ -1,6 +1,14 @@
 extension RuleFixture {
   /// The inputs for the GR rules.
   static let graph: [RuleFixture] = [
+    // session-started-at-login
+    RuleFixture(
+      "GR059",
+      nearMisses: [
+        "[Unit]\nBindsTo=graphical-session.target\nBefore=graphical-session.target\n[Service]\nExecStart=/bin/sway\n"
+          + "[Install]\nWantedBy=default.target",
+        "[Unit]\nWants=graphical-session.target\n[Service]\nExecStart=/bin/sway",
+      ]),
     // required-and-conflicting
     RuleFixture(
       "GR030",

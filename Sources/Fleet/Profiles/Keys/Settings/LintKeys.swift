@@ -6,7 +6,7 @@ enum LintKeys {
   static let schema: ObjectSchema = .init(
     "the linter's settings",
     keys: [
-      select, ignore, ignoreIn, failOn, severity, placeholders, installedAs, systemdVersion,
+      select, ignore, ignoreIn, failOn, severity, placeholders, installedAs, systemdVersion, hostPackages,
       baseline,
     ])
 
@@ -28,7 +28,7 @@ enum LintKeys {
       Severity from which lint exits with 1. `cycle` means errors and ordering cycles. `--fail-on` \
       overrides it.
       """,
-    defaultDescription: "`error`", example: "warning")
+    defaultDescription: "`cycle`", example: "warning")
 
   static let severity: Field = .init(
     "severity", type: .map(key: code, value: .scalar(weight)),
@@ -48,6 +48,14 @@ enum LintKeys {
     "systemd-version",
     type: Grammar.integer(LintConfiguration.versions, "a version of systemd, 247 or later"),
     summary: "systemd version that the units target.", defaultDescription: "`252`", example: "255")
+
+  static let hostPackages: Field = .init(
+    "host-packages", type: .map(key: package, value: .scalar(Grammar.boolean)),
+    summary: """
+      Whether the hosts have a Debian package, or a service of an unknown package. Cycles through one that they \
+      lack are not reported.
+      """,
+    example: "{cloud-init: false, chrony: true}")
 
   static let baseline: Key<String> = .init(
     "baseline", type: file, summary: "File with known findings, written by --write-baseline.",
@@ -72,6 +80,8 @@ enum LintKeys {
   private static let code: ScalarType = .init("a rule such as GR024", pattern: "^[A-Z]{2}[0-9]{3}$") {
     Code(parsing: $0) != nil
   }
+
+  private static let package: ScalarType = .init("a package such as cloud-init, or a service") { !$0.isEmpty }
 
   private static let placeholder: ScalarType = .init("a text of at least two characters") { $0.count > 1 }
 

@@ -11,6 +11,7 @@ internal import Profiles
 /// `imagegen check` validates profiles, or shows where the values of a node come from.
 struct CheckCommand: Command {
   private enum Options {
+    static let failOn: OptionSpec = .failOn(default: .error)
     static let explain: OptionSpec = .init(
       "explain", .one("NODE"), help: "show which profile line each value of a node comes from")
   }
@@ -20,7 +21,7 @@ struct CheckCommand: Command {
     discussion:
       "Checks all nodes of all fleets unless NODE is given. Some errors hide others, so run it again after you have fixed them.",
     operands: [.nodes],
-    options: [Options.explain, .failOn],
+    options: [Options.explain, Options.failOn],
     examples: [
       .init("imagegen check", "check everything in profiles/"),
       .init("imagegen check --explain node01", "list every value of node01 with its source line"),
@@ -38,10 +39,10 @@ struct CheckCommand: Command {
   init(_ arguments: ParsedArguments, in session: Session) throws {
     nodeNames = arguments.operands
     nodeToExplain = arguments.value(of: Options.explain)
-    failOn = arguments.value(of: .failOn).flatMap(FailureLevel.init) ?? .error
+    failOn = arguments.value(of: Options.failOn).flatMap(FailureLevel.init) ?? .error
     guard nodeToExplain != nil else { return }
-    guard !arguments.contains(.failOn), [.text, .json].contains(session.format) else {
-      let option = arguments.contains(.failOn) ? "--fail-on" : "--format \(session.format.rawValue)"
+    guard !arguments.contains(Options.failOn), [.text, .json].contains(session.format) else {
+      let option = arguments.contains(Options.failOn) ? "--fail-on" : "--format \(session.format.rawValue)"
       throw CommandFailure.usage(
         "--explain lists values and no findings, so it cannot be combined with \(option)",
         help: "remove one of them")

@@ -7,6 +7,7 @@ internal import UnitInspection
 /// `imagegen lint` finds mistakes in systemd units, or in a PXE directory.
 struct LintCommand: Command {
   enum Options {
+    static let failOn: OptionSpec = .failOn(default: .cycle)
     static let node: OptionSpec = .init(
       "node", .many("NODE"), help: "lint the units generated for this node; for a fleet, the same as --all")
     static let within: OptionSpec = .init(
@@ -37,7 +38,8 @@ struct LintCommand: Command {
     "lint", summary: "find mistakes in systemd units",
     discussion: """
       Lints unit files, directories with all units below them, a whole system (--root), a package's files \
-      (--package), the profiles and generated units of fleets (--all, --node), or a PXE directory. \
+      (--package), the profiles and generated units of fleets (--all, --node), a built NixOS system, or a PXE \
+      directory. \
       An error is what systemd rejects, a warning does not do what it says, and a note is advice. Reports only \
       on the files you name, but also reads the files they refer to. Reads settings from the nearest \
       .imagegen.yaml, from the directory of PATH up to the repository root.
@@ -48,12 +50,13 @@ struct LintCommand: Command {
     options: [
       .allNodes.withHelp("check the profiles and lint the generated units of all nodes"),
       Options.node, Options.within, Options.preCommit, .root, Options.package, Options.name, Options.select,
-      Options.ignore, .failOn, Options.fix, Options.diff, Options.baseline, Options.writeBaseline,
+      Options.ignore, Options.failOn, Options.fix, Options.diff, Options.baseline, Options.writeBaseline,
       Options.security, Options.systemdVersion, .closed, .user,
     ],
     examples: [
       .init("imagegen lint --all", "lint all fleets, as a CI job does"),
       .init("imagegen lint out/plasmacloud/node01/units", "lint a directory of units"),
+      .init("imagegen lint result", "lint a NixOS system after nixos-rebuild build"),
       .init("imagegen lint --node node01 --format sarif", "lint a node's units for a code scanner"),
       .init("imagegen lint --diff units", "show what --fix would change"),
       .init(
@@ -99,8 +102,8 @@ struct LintCommand: Command {
     request.provesFixes = session.format == .json
     request.selected = try arguments.commaSeparatedValues(of: Options.select)
     request.ignored = try arguments.commaSeparatedValues(of: Options.ignore)
-    if arguments.contains(.failOn) {
-      request.failOn = arguments.value(of: .failOn).flatMap(FailureLevel.init)
+    if arguments.contains(Options.failOn) {
+      request.failOn = arguments.value(of: Options.failOn).flatMap(FailureLevel.init)
     }
     request.baseline = arguments.value(of: Options.baseline)
     request.showsSecurity = arguments.contains(Options.security)
@@ -122,11 +125,10 @@ struct LintCommand: Command {
       }
       return try await lintPXEDirectory(root, in: session)
     }
-    if skipsUnrelatedFiles {
-      guard let related = try request.withoutUnrelatedFiles() else { return .done }
-      request = related
+    request.requiresUnits = !skipsUnrelatedFiles
+    guard let answer = try skipsUnrelatedFiles ? request.answerForCommit() : request.answer() else {
+      return .done
     }
-    let answer = try request.answer()
     try Console.print(answer.difference)
     try session.write(
       answer.report, sources: answer.registry, known: answer.texts, summary: answer.summary,
@@ -164,10 +166,14 @@ struct LintCommand: Command {
     units.includesAllNodes = arguments.contains(.allNodes)
     units.project = session.places
     // A root is a whole tree already. A hook may pass both options.
-    if units.root == nil, !units.paths.isEmpty { units.tree = arguments.value(of: Options.within) }
+    // A commit that only deletes files gives the hook no path.
+    let isForCommit = arguments.contains(Options.preCommit) && !units.hasNodes
+    if units.root == nil, !units.paths.isEmpty || isForCommit {
+      units.tree = arguments.value(of: Options.within)
+    }
     units.isClosed = arguments.contains(.closed)
     units.isOfUsers = arguments.contains(.user)
-    guard !units.paths.isEmpty || units.root != nil || units.hasNodes else {
+    guard !units.paths.isEmpty || units.root != nil || units.hasNodes || isForCommit else {
       throw CommandFailure.usage(
         "lint needs a path",
         help: FleetAdvice.help(forLinting: units.profiles, profiles: units.profiles)

@@ -46,6 +46,9 @@ struct AnsibleTask {
     }
   }
 
+  /// Whether the task installs into a directory that the manager of a user reads.
+  var isForUser: Bool { destination.contains("systemd/user") }
+
   /// Returns the first path that exists among those that Ansible tries.
   private func findSource(from taskFile: String) -> String? {
     guard !source.hasPrefix("/") else { return nil }

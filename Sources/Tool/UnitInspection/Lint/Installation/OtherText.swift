@@ -10,22 +10,30 @@ struct OtherText: Sendable {
 
   private static let suffixes: Set<Substring> = [
     "am", "bash", "bb", "bbappend", "build", "cmake", "conf", "desktop", "ebuild", "inc", "install", "mk",
-    "netdev",
-    "nix", "override", "pl", "postinst", "pp", "py", "rb", "rules", "sh", "sls", "spec", "tmpfiles", "yaml",
-    "yml",
+    "netdev", "nix", "override", "postinst", "pp", "rules", "sh", "sls", "spec", "tmpfiles", "yaml", "yml",
+  ]
+  private static let programSuffixes: Set<Substring> = [
+    "go", "js", "lua", "php", "pl", "py", "rb", "rs", "ts",
   ]
 
   /// Manuals are left out, because a command in them is not run.
   static func mayBe(_ file: String) -> Bool {
     let parts: [Substring] = UnitSourceNames.withoutTemplateSuffixes(file).split { $0 == "." || $0 == "#" }
     return parts.count == 1 && (file.contains(where: \.isLowercase) || file.hasSuffix("BUILD"))
-      || parts.dropFirst().contains(where: suffixes.contains)
+      || parts.dropFirst().contains { suffixes.contains($0) || programSuffixes.contains($0) }
       || ["Makefile", "CMakeLists"].contains(parts.first)
   }
 
+  /// Whether it is the source of a program, which may name a unit in one file and start it in another.
+  var isProgram: Bool { name.pieces(at: ".").last.map(Self.programSuffixes.contains) ?? false }
+
   func has(_ part: String) -> Bool { text.utf8.contains(run: part.utf8) }
 
-  func has(words: String) -> Bool { has(words) && lines.contains { $0.has(words: words) } }
+  /// Returns whether a line that is no comment has these words, however many blanks are between them.
+  func has(words: String) -> Bool {
+    has(words.spaceSeparatedWords.last ?? words)
+      && lines.contains { $0.spaceSeparatedWords.joined(separator: " ").has(words: words) }
+  }
 
   /// Without their indentation, and without comments.
   var lines: [String] {

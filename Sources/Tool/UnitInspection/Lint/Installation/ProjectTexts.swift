@@ -47,6 +47,9 @@ struct ProjectTexts: Sendable {
     if (["systemctl", "SYSTEMCTL", "systemd-invoke"] + Self.links).contains(where: text.has(_:)) {
       for line in text.lines { addUnits(in: line) }
     }
+    if text.isProgram || text.has("systemctl") && ["start", "restart"].contains(where: text.has(words:)) {
+      started.formUnion(text.has(".service") ? text.lines.flatMap(Self.servicesInLiterals) : [])
+    }
     if FileContents.hasHeader(bytes), FileContents.startsWithHeader(bytes) { fragments.append(text) }
   }
 
@@ -56,6 +59,14 @@ struct ProjectTexts: Sendable {
     guard starts || enables else { return }
     let words: [String] = line.split { " \t\"',;/=()".contains($0) }.map(String.init)
     if enables { enabled.formUnion(words) } else { started.formUnion(words) }
+  }
+
+  /// Returns the services that a line has as whole string literals. A program may pass them to systemctl elsewhere.
+  private static func servicesInLiterals(of line: String) -> [String] {
+    guard line.contains(".service") else { return [] }
+    let pieces = line.split(omittingEmptySubsequences: false) { $0 == "\"" || $0 == "'" }.dropFirst()
+      .dropLast()
+    return pieces.map(String.init).filter { UnitName($0)?.type == .service }
   }
 
   func have(_ words: String) -> Bool { texts.contains { $0.has(words: words) } }

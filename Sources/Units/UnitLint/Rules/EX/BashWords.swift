@@ -24,7 +24,9 @@ enum BashWords {
       report.add(
         item.at(
           script, rule, "`\(word)` needs bash, but sh runs this script",
-          help: (portable.map { "write `\($0)`, or " } ?? "") + "run the script with /bin/bash"))
+          help: (portable.map { "write `\($0)`, or " } ?? "")
+            + "run the script with /bin/bash; this assumes that sh is dash, as on Debian, and not bash or BusyBox"
+        ))
     })
 
   private static let shells: Set<String> = [

@@ -55,10 +55,7 @@ enum ServiceFiles {
     directory,
     .units(having: [.runtimeDirectory]) { item, report in
       for (setting, name) in deletedDirectories(item) {
-        let isTemplate = item.unit.name.isTemplate
-        guard !isTemplate || instancesUse(name, item.unit),
-          let users = isTemplate ? "other instances" : companion(using: name, item)
-        else { continue }
+        guard let users = otherUsers(of: name, item) else { continue }
         report.add(
           item.finding(
             directory, "stopping this unit deletes the runtime directory \(name), with the files of \(users)",
@@ -84,7 +81,40 @@ enum ServiceFiles {
 
   private static func deletedDirectories(_ item: UnitCase) -> [(setting: Int, word: String)] {
     guard item.unit.hasFile, !item.unit.flag(.runtimeDirectoryPreserve, false) else { return [] }
-    return item.words(.runtimeDirectory).filter { !$0.word.contains("%") }
+    return item.words(.runtimeDirectory).filter {
+      !$0.word.lowercased().replacing("%i", with: "").contains("%")
+    }
+  }
+
+  /// Returns who else has files in a runtime directory while the unit runs.
+  private static func otherUsers(of directory: String, _ item: UnitCase) -> String? {
+    guard item.unit.name.isTemplate else { return companion(using: directory, item) }
+    if directory.contains("%") { return companionTemplate(using: directory, item) }
+    return instancesUse(directory, item.unit) || hasDirectoryPerInstance(item.unit) ? "other instances" : nil
+  }
+
+  /// Returns whether each instance keeps its state, cache or logs apart, which shows that several run at once.
+  private static func hasDirectoryPerInstance(_ unit: LoadedUnit) -> Bool {
+    [SettingKey.stateDirectory, .cacheDirectory, .logsDirectory].flatMap(unit.values).contains {
+      $0.lowercased().contains("%i")
+    }
+  }
+
+  /// Returns another template with the same directory, whose instance of the same name the unit needs or starts after.
+  private static func companionTemplate(using directory: String, _ item: UnitCase) -> String? {
+    let keys = SettingKey.dependencies.filter {
+      $0 == .after || $0 == .partOf || $0.dependency?.pullsIn == true
+    }
+    let excluded = item.words(.conflicts).map(\.word)
+    return keys.flatMap { item.words($0) }.map(\.word).first { word in
+      guard word.contains("@%i."), !excluded.contains(word),
+        let other = item.context.set.index(of: word.replacing("@%i.", with: "@.")).map({
+          item.context.set.units[$0]
+        })
+      else { return false }
+      return other !== item.unit
+        && other.values(.runtimeDirectory).flatMap(UnitWords.plain).contains(directory)
+    }
   }
 
   private static func isPath(_ text: String, in directory: String) -> Bool {

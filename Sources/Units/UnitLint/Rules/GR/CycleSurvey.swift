@@ -45,7 +45,9 @@ struct CycleSurvey: Sendable {
     if stock.manager == .system, stock.isOpen {
       candidates = Self.findSessionCycles(besides: graph, makeContext: makeContext) + candidates
     }
-    if let search = PackageCycleSearch(graph, stock: stock, without: causes), !graph.set.seemsOfUsers {
+    if let search = PackageCycleSearch(
+      graph, stock: stock, hostPackages: settings.hostPackages, without: causes), !graph.set.seemsOfUsers
+    {
       withPackages = Self.pair(search.findCycles()) { makeContext($0, stock) }.filter {
         OrderingCycleRules.canOccur($0.found.cycle, in: $0.context)
       }

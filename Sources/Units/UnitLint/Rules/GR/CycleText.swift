@@ -98,16 +98,20 @@ struct CycleText {
   var help: String {
     var ways: [String] = []
     if hasNetwork, let mount = localMount {
-      ways.append("add _netdev to Options= of \(mount), so that the local file systems do not wait for it")
+      ways.append("add _netdev to the options of \(mount), so that the local file systems do not wait for it")
     }
     if isEarly, hasNetwork, let early = earlyUnit {
       ways.append("start \(early) later: it cannot both finish in the early boot and wait for the network")
     }
-    // The units that systemd ships are nobody's to change.
-    let isOwn = { (edge: DependencyEdge) in context.graph.unit(of: edge) != nil && edge.origin != .file(-1) }
-    for edge in cycle.edges where edge.origin.word == "file" && isOwn(edge) { ways.append(removal(of: edge)) }
+    for edge in cycle.edges where edge.origin.word == "file" && isOwn(edge) {
+      ways.append(table(of: edge).map { change(of: edge, in: $0) } ?? removal(of: edge))
+    }
     for edge in cycle.edges where isStandard(edge) && isOwn(edge) {
       let owner = context.graph.nodes[Int(edge.owner)].name
+      if let table = table(of: edge) {
+        if edge.kind == .before { ways.append("add nofail to the options of \(owner) in \(table.fileName)") }
+        continue
+      }
       let purpose =
         cycle.occasion == .start
         ? " to make it an early-boot unit" : ", with Conflicts=shutdown.target and Before=shutdown.target"
@@ -116,6 +120,28 @@ struct CycleText {
     var seen = Set<String>()
     let different = ways.filter { seen.insert($0).inserted }
     return different.prefix(6).joined(separator: "; or ")
+  }
+
+  /// Returns whether the user can change a dependency. Those of the units that systemd ships are nobody's to change.
+  private func isOwn(_ edge: DependencyEdge) -> Bool {
+    context.graph.unit(of: edge) != nil && edge.origin != .file(-1)
+      && context.settings.definitions?.mayBeOwn(edge, in: context.graph) != false
+  }
+
+  /// Returns the table from whose line a dependency comes.
+  private func table(of edge: DependencyEdge) -> MountTable? {
+    let span = context.graph.span(of: edge) ?? context.graph.unit(of: edge)?.span
+    return span.flatMap { context.set.tables[$0.source]?.kind }
+  }
+
+  private func change(of edge: DependencyEdge, in table: MountTable) -> String {
+    let owner = context.name(of: edge.owner)
+    if let option = context.graph.span(of: edge).flatMap(context.set.option(at:)) {
+      return "remove \(option) from the options of \(owner) in \(table.fileName)"
+    }
+    return edge.kind == .before
+      ? "add nofail to the options of \(owner) in \(table.fileName)"
+      : "take \(owner) out of \(table.fileName), so that it need not wait for \(context.name(of: edge.to))"
   }
 
   private func removal(of edge: DependencyEdge) -> String {

@@ -5,7 +5,8 @@ extension UnitLintRules {
     OrderingCycleRules.rules, Readiness.rules, RequirementOrder.rules, ShortLivedUnits.rules,
     UnstartableUnits.rules, WeakLinks.rules,
     [
-      EarlyShutdown.unitRule, FailureHandlers.unitRule, LaterCycles.unitRule, MalformedDependency.unitRule,
+      EarlySession.unitRule, EarlyShutdown.unitRule, FailureHandlers.unitRule, LaterCycles.unitRule,
+      MalformedDependency.unitRule,
       MaskedUnits.unitRule,
       MisnamedUnits.unitRule, SelfDependency.unitRule, UnreachableUnit.unitRule, UnreachableUnit.daemonRule,
     ],

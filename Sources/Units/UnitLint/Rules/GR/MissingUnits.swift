@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// GR010, GR011, GR012, GR053, GR054
 enum MissingUnits {
+  static let codes: [Code] = rules.flatMap(\.rules).map(\.code)
+
   static let rules = [requiredRule, wantedRule, misspeltRule]
 
   static let required = Rule(

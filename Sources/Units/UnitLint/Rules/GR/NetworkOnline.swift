@@ -2,7 +2,7 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// GR024, GR025, GR057
+/// GR024, GR025, GR057, GR060
 enum NetworkOnline {
   static let rules = [notPulledInRule, notOrderedRule]
 
@@ -21,6 +21,15 @@ enum NetworkOnline {
     why: "If the other unit is disabled or changed, this one no longer waits for the network.",
     example: enabled + notPulledIn.example, instead: enabled + notPulledIn.instead)
 
+  static let leftToRestarts: Rule = Rule(
+    "GR060", "network-online-left-to-restarts", .note,
+    finds: "After=network-online.target without Wants= in a service that restarts soon after a failure.",
+    why: "The service may start before the network. It then fails and restarts until the network is there.",
+    example: "[Unit]\nAfter=network-online.target\n" + restarting,
+    instead: "[Unit]\nWants=network-online.target\nAfter=network-online.target\n" + restarting)
+
+  private static let restarting: String = "[Service]\nExecStart=/bin/true\nRestart=always\nRestartSec=5"
+
   private static let enabled: String =
     "# b.service\n\(notPulledIn.instead)\n[Install]\nWantedBy=multi-user.target\n# a.service\n"
 
@@ -33,7 +42,7 @@ enum NetworkOnline {
       "[Unit]\nWants=network-online.target\nAfter=network-online.target\n[Service]\nExecStart=/bin/true")
 
   static let notPulledInRule = UnitRule(
-    notPulledIn, splits: [leftToOthers], traits: [.missesUnlikelyDependency],
+    notPulledIn, splits: [leftToOthers, leftToRestarts], traits: [.missesUnlikelyDependency],
     .unit { item, report in
       guard !item.context.isUser,
         let after = item.unit.indices(of: .after).first(where: { item.names($0, target) }),
@@ -43,9 +52,11 @@ enum NetworkOnline {
       else { return }
       let isLeft: Bool =
         !item.unit.isGenerated && (item.context.bootPullsIn(online) || item.mayPullIn(target))
+      let rule =
+        isLeft ? leftToOthers : item.retriesSoon && !item.unit.isGenerated ? leftToRestarts : notPulledIn
       report.add(
         item.finding(
-          isLeft ? leftToOthers : notPulledIn, "this unit is ordered after \(target) but does not pull it in",
+          rule, "this unit is ordered after \(target) but does not pull it in",
           at: after,
           help: "add Wants=\(target)",
           fix: item.insertion("Wants=\(target)", after: after)))
@@ -112,6 +123,13 @@ extension UnitCase {
   /// Whether a dependency of the unit names another.
   fileprivate func names(_ setting: Int, _ other: String) -> Bool {
     unit.names(at: setting).contains(other)
+  }
+
+  /// Whether a service tries again within half a minute, and slowly enough for the default limit of starts.
+  fileprivate var retriesSoon: Bool {
+    ["always", "on-failure"].contains(unit.value(.restart) ?? "no")
+      && (3...30).contains(seconds(.restartSec, 0.1))
+      && !unit.settings.contains { $0.name.hasPrefix("StartLimit") && $0.value != "0" }
   }
 
   /// Whether the unit needs no network itself, since it only starts another.

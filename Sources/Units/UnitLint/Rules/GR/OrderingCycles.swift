@@ -155,9 +155,14 @@ extension OrderingCycleRules {
     let spans = cycle.edges.map { graph.span(of: $0) }
     let isOurs = cycle.edges.contains { edge in graph.unit(of: edge).map { context.isAsked($0) } ?? false }
     guard isOurs else { return nil }
-    let first = spans.firstIndex { span in
-      span.map { context.asked?.contains($0.source) ?? true } ?? false
+    let asked = spans.indices.filter { index in
+      spans[index].map { context.asked?.contains($0.source) ?? true } ?? false
     }
+    // The line of a table, or of the user's Nix files, is more likely to be the cause than one of systemd's own.
+    let first =
+      asked.first { spans[$0].flatMap { context.set.tables[$0.source] } != nil }
+      ?? asked.first { context.settings.definitions?.mayBeOwn(cycle.edges[$0], in: graph) == true }
+      ?? asked.first
     let text = CycleText(cycle, context)
     let owner =
       first.map { cycle.edges[$0] }.flatMap { graph.unit(of: $0) }
@@ -177,7 +182,8 @@ extension OrderingCycleRules {
       help: text.help, unit: owner?.name.description ?? text.names[0])
     finding.isPath = related.count > 1
     finding.isOrderingCycle = true
-    return finding
+    guard let definitions = context.settings.definitions else { return finding }
+    return definitions.attributed(finding, to: cycle, in: graph)
   }
 
   /// Returns whether one start can have all units of a cycle.
@@ -192,7 +198,7 @@ extension OrderingCycleRules {
 
   private static func isStartedApart(_ cycle: OrderingCycle, in context: LintContext) -> Bool {
     CycleSurvey.spansLogin(cycle, in: context.graph, manager: context.stock.manager)
-      || needsInstance(cycle, context) || !fitsHost(cycle, in: context)
+      || needsInstance(cycle, context) || needsRareInstance(cycle, context) || !fitsHost(cycle, in: context)
   }
 
   /// systemd-resolved starts before sysinit.target only since systemd 251.
@@ -212,6 +218,15 @@ extension OrderingCycleRules {
         }
         return unit.name.isTemplate && unit.value(.defaultInstance) != context.graph.nodes[node].name.instance
       }
+  }
+
+  /// Returns whether a cycle runs through one of systemd's templates, of which a usual host has no instance.
+  private static func needsRareInstance(_ cycle: OrderingCycle, _ context: LintContext) -> Bool {
+    cycle.units.contains { node in
+      let name = context.graph.nodes[node].name
+      return name.isTemplate && StockKnowledge.standard.has(name)
+        && !["getty", "modprobe", "user", "user-runtime-dir"].contains(name.prefix)
+    }
   }
 
   /// Whether a cycle joins a unit of an initrd with a service or socket of the running system, which an initrd may lack.

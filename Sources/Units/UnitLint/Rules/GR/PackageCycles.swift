@@ -12,15 +12,24 @@ extension PackageCycle {
       warning.message +=
         ", and there is a cycle with \(alternatives.map(Self.list).joined(separator: " or ")) too"
     }
-    let isGenerated = cycle.edges.contains { graph.unit(of: $0)?.isGenerated == true }
-    let exception =
-      isGenerated
-      ? "add to .imagegen.yaml: lint: {ignore: [\(finding.code)]}"
-      : "write `# imagegen: ignore[\(finding.code)]` above this line"
+    warning.assumedPackages = ([packages] + alternatives).map { $0.map(\.name) }
     let fixes = (laterStarts + [finding.help ?? ""]).filter { !$0.isEmpty }
-    warning.help = (fixes + ["if the assumption holds on none of your hosts, " + exception]).joined(
-      separator: "; or ")
+    warning.help = (fixes + [Self.advice(onLacking: warning.assumedPackages)]).joined(separator: "; or ")
     return warning
+  }
+
+  /// Returns the setting that takes one package from each set, beginning with those that most sets need.
+  private static func advice(onLacking sets: [[String]]) -> String {
+    var remaining = sets
+    var names: [String] = []
+    let frequency = { (name: String) in sets.count { $0.contains(name) } }
+    while let name = remaining.joined().max(by: { frequency($0) < frequency($1) }) {
+      names.append(name)
+      remaining.removeAll { $0.contains(name) }
+    }
+    let entries = names.map { "\($0): false" }.joined(separator: ", ")
+    return "if none of your hosts has \(names.joined(separator: " or ")), add to .imagegen.yaml: "
+      + "lint: {host-packages: {\(entries)}}"
   }
 
   /// The host that has the cycle, in words.

@@ -6,7 +6,8 @@ import UnitGraphs
 enum WeakLinks {
   static let unordered = Rule(
     "GR022", "wanted-without-order", .note,
-    finds: "A unit that is ordered after some of the services it wants, but not after all of them.",
+    finds:
+      "A unit that is ordered after some of the services it needs, but not after another one that it wants.",
     why: "The other services may start after the unit that uses them.",
     example: unit("Wants=a.service b.service\nAfter=a.service") + others,
     instead: unit("Wants=a.service b.service\nAfter=a.service b.service") + others,
@@ -48,10 +49,12 @@ enum WeakLinks {
     UnitRule(
       unordered, traits: [.missesDependency],
       .unit { item, report in
-        for (name, setting) in item.odd(.wants, ties: { $0 == .after }) {
+        let services = item.odd(.wants, ties: { $0 == .after })
+        let peers = services.isEmpty ? "what it requires" : "the other services it wants"
+        for (name, setting) in services.isEmpty ? item.unawaitedJobs : services {
           report.add(
             item.finding(
-              unordered, "this unit is ordered after the other services it wants, but not after \(name)",
+              unordered, "this unit is ordered after \(peers), but not after \(name)",
               at: setting,
               help: "add After=\(name)", fix: item.insertion("After=\(name)", after: setting)))
         }
@@ -87,6 +90,23 @@ enum WeakLinks {
 }
 
 extension UnitCase {
+  /// The oneshot services that the unit wants without any order, although it waits for a unit that it requires.
+  fileprivate var unawaitedJobs: [(name: String, setting: Int)] {
+    guard unit.name.type == .service, unit.has(.wants), unit.has(.after) else { return [] }
+    let written = dependencies.filter { $0.origin.word == "file" }
+    let awaited = Set(written.filter { $0.kind == .after }.map(\.to))
+    guard written.contains(where: { $0.kind.isMandatory && awaited.contains($0.to) }) else { return [] }
+    let ordered =
+      written.filter(\.kind.isOrdering).map(\.to) + dependants.filter(\.kind.isOrdering).map(\.from)
+    return written.compactMap { edge in
+      guard edge.kind == .wants, !ordered.contains(edge.to), case .file(let setting) = edge.origin,
+        setting >= 0,
+        context.unit(at: edge.to)?.unit.value(.type) == "oneshot"
+      else { return nil }
+      return (context.name(of: edge.to), Int(setting))
+    }
+  }
+
   /// The services that the unit names with `kind` but ties in no other way, while it ties others.
   fileprivate func odd(
     _ kind: DependencyKind, ties: (DependencyKind) -> Bool

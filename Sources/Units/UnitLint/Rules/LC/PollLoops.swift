@@ -16,7 +16,7 @@ enum PollLoops {
       + "ExecStartPost=/bin/sh -c 'for i in $(seq 1 60); do probe && exit 0; sleep 2; done; exit 1'")
 
   static let unbounded = Rule(
-    "LC007", "endless-poll", .warning,
+    "LC007", "endless-poll", .note,
     finds: "An endless loop in ExecStartPre= or ExecStartPost= of a service with a start timeout.",
     why: """
       While the other side is down, systemd keeps killing and restarting the service, and members of a \

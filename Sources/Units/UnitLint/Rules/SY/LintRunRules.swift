@@ -3,7 +3,7 @@ public import Diagnostics
 /// What is told of a run's settings; whoever reads the settings finds these.
 public enum LintRunRules {
   /// All of them, in order of code.
-  public static let all: [Rule] = [unknownRule, unusedException, missingFile]
+  public static let all: [Rule] = [unknownRule, unusedException, missingFile, unknownPackage, nothingRead]
 
   /// A code that no rule has.
   public static let unknownRule = Rule(
@@ -24,4 +24,17 @@ public enum LintRunRules {
     why: "If the file has moved, it is linted under its own name, or not at all.",
     example: "lint: {installed-as: {gone.mount: srv-data.mount}}",
     instead: "lint: {installed-as: {files/data.mount: srv-data.mount}}")
+
+  public static let unknownPackage: Rule = Rule(
+    "SY098", "unknown-host-package",
+    finds: "A name in host-packages that is neither a known package nor the service of an unknown one.",
+    why: "Cycles through the package that you mean would still be reported.",
+    example: "lint: {host-packages: {cloudinit: false}}",
+    instead: "lint: {host-packages: {cloud-init: false}}")
+
+  public static let nothingRead: Rule = Rule(
+    "SY099", "nothing-read",
+    finds: "A run of lint that has read none of the units that it was asked for.",
+    why: "A CI job would pass without having checked anything.",
+    example: "imagegen lint --all  # every fleet has its own flake", instead: "imagegen lint result")
 }

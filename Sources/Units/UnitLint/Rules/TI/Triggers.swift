@@ -40,7 +40,7 @@ enum Triggers {
       for edge in item.context.index.outgoing[node] where edge.kind == .triggers {
         let state = graph.nodes[Int(edge.to)].state
         let name = graph.nodes[Int(edge.to)].name
-        if state == .dynamic, item.context.settings.files.mountsOfFstab?.contains(name.description) == false {
+        if state == .dynamic, item.context.settings.files.isFstabKnown {
           // A generator other than that of fstab may still write the mount.
           var finding = item.finding(
             noUnit, "starts \(name), which has neither a file nor a line in /etc/fstab",

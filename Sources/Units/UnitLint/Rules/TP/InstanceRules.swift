@@ -164,7 +164,9 @@ enum InstanceRules {
       report.add(
         item.atValue(
           plain, "\(item.unit.name) is not a template, so this expands to nothing", offset..<(offset + 2),
-          help: "turn the unit into a template, or write the name itself"))
+          help:
+            "turn the unit into a template, or write the name itself; this assumes that the file keeps its name when it is installed"
+        ))
     }
   }
 
