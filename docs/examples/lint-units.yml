@@ -27,7 +27,7 @@ jobs:
           tar -xzf "$RUNNER_TEMP/imagegen.tar.gz" --strip-components=1 --one-top-level="$RUNNER_TEMP/imagegen"
           echo "$RUNNER_TEMP/imagegen/bin" >> "$GITHUB_PATH"
       - name: annotate the lines of the change
-        run: imagegen lint --format github --fail-on cycle units
+        run: imagegen lint --format github units
       - name: write findings for code scanning
         if: always()
         run: imagegen lint --format sarif --fail-on error units > units.sarif || test $? -eq 1
