@@ -38,7 +38,7 @@ extension ValueReading {
   }
 
   /// Parses the octal mode of a file, such as `0755`.
-  static func mode(_ text: String) -> Int? {
+  public static func mode(_ text: String) -> Int? {
     magnitude(of: text[...].utf8, radix: 8).flatMap { $0 <= 0o7777 ? Int($0) : nil }
   }
 

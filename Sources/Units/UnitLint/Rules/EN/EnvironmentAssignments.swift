@@ -47,7 +47,7 @@ enum EnvironmentAssignments {
     .settings(of: [.environment]) { item, report in
       for word in UnitWords.split(item.setting.value, .command).words {
         guard let equals = word.text.utf8.firstIndex(of: UInt8(ascii: "=")),
-          !VariableReference.isName(word.text.utf8[..<equals])
+          let name = Specifiers.sample(of: String(word.text[..<equals])), !VariableReference.isName(name.utf8)
         else { continue }
         report.add(
           item.atValue(

@@ -73,7 +73,7 @@ enum DangerousCommands {
       guard item.program == "chmod",
         let word = item.arguments.first(where: { $0.text.utf8.first != UInt8(ascii: "-") })
       else { return }
-      let mode = UnitFileModes.mode(word.text)
+      let mode = ValueReading.mode(word.text)
       let isOpen =
         mode.map { $0 & 0o1002 == 0o002 }
         ?? ["a+w", "a+rw", "a+rwx", "o+w", "o+rw", "o+rwx", "+rwx"].contains(word.text)

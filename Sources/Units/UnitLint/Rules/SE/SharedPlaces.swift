@@ -85,7 +85,7 @@ enum SharedPlaces {
   static let modeRule = UnitRule(
     mode,
     .settings(of: [.socketMode]) { item, report in
-      guard let bits = UnitFileModes.mode(item.setting.value), bits & 0o002 != 0,
+      guard let bits = ValueReading.mode(item.setting.value), bits & 0o002 != 0,
         item.unit.values(.listenStream).contains(where: { $0.hasPrefix("/") })
       else { return }
       report.add(

@@ -52,7 +52,7 @@ enum UnitFileModes {
   static let openMaskRule = UnitRule(
     openMask,
     .settings(of: [.uMask]) { item, report in
-      guard let mask = mode(item.setting.value), mask & 0o002 == 0 else { return }
+      guard let mask = ValueReading.mode(item.setting.value), mask & 0o002 == 0 else { return }
       report.add(
         item.atValue(
           openMask, "files that the service creates are world-writable", help: "write 0022, 0027 or 0077"))
@@ -61,7 +61,7 @@ enum UnitFileModes {
   static let modeAsMaskRule = UnitRule(
     modeAsMask,
     .settings(of: [.uMask]) { item, report in
-      guard let mask = mode(item.setting.value), mask & 0o600 != 0 else { return }
+      guard let mask = ValueReading.mode(item.setting.value), mask & 0o600 != 0 else { return }
       // In the sandbox of a service that creates no files, this is meant.
       if mask & 0o777 == 0o777, item.unit.has(.protectSystem) { return }
       let meant = String(~mask & 0o777, radix: 8)
@@ -81,7 +81,7 @@ enum UnitFileModes {
       .stateDirectoryMode, .cacheDirectoryMode, .logsDirectoryMode, .runtimeDirectoryMode,
       .configurationDirectoryMode,
     ]) { item, report in
-      guard let mode = mode(item.setting.value) else { return }
+      guard let mode = ValueReading.mode(item.setting.value) else { return }
       if mode & 0o1002 == 0o002 {
         report.add(
           item.atValue(directory, "the directory is world-writable", help: "write 0755, 0750 or 0700"))
@@ -91,9 +91,4 @@ enum UnitFileModes {
         )
       }
     })
-
-  static func mode(_ value: String) -> Int? {
-    guard value.utf8.count < 7, value.utf8.allSatisfy({ (0x30...0x37).contains($0) }) else { return nil }
-    return Int(value, radix: 8)
-  }
 }
