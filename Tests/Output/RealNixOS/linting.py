@@ -121,7 +121,7 @@ class Findings(LintCase):
         self.assert_fails(self.lint_by_hand(system), "ordering cycle", "RestartSec")
         self.assert_passes(system.check(self.program))
 
-    def test_fail_on_error_lets_a_cycle_pass(self):
+    def test_fail_on_error_lets_a_cycle_pass_that_is_a_warning(self):
         result = self.check("tolerated-cycle")
         self.assert_passes(result)
         self.assertIn("ordering cycle", result.stdout)
@@ -180,8 +180,8 @@ class ExampleCase(LintCase):
             configuration = f'nixosConfigurations."{node}"'
             system = self.build_system(
                 f"{path}/{node}", flake, configuration, f"{IMAGEGEN_FLAKE}.lib.lintCheck {configuration}")
-            # A run by hand would also report the units of xfsprogs, which use a directive that systemd has removed.
             with self.subTest(node):
+                self.assert_silent(self.lint_by_hand(system))
                 self.assert_silent(system.check(self.program))
 
 

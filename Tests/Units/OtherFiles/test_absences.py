@@ -76,9 +76,9 @@ class Projects(LintCase):
             self.assertEqual(self.found({"web.service": text}), [code])
             self.assertEqual(self.found({"web.service.d/a.conf": text}), [])
 
-    def test_a_variant_of_a_drop_in_is_named_as_left_out(self):
+    def test_a_variant_of_a_drop_in_is_checked_on_its_own_lines(self):
         self.assertEqual(self.found({"web.service": SERVICE.format(""), "web.service.d/a.conf#site": SETS_LEVEL}), [])
-        self.assertIn("left out web.service.d/a.conf#site", self.last_line)
+        self.assertIn("checked only the lines of web.service.d/a.conf#site", self.last_line)
 
     def test_a_word_of_compose_gets_the_key_of_the_quadlet(self):
         self.write({"web.container": CONTAINER + "Name=web\nPorts=80:80\n"})

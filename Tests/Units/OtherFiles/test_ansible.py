@@ -50,7 +50,7 @@ class Tasks(LintCase):
                       f"roles/{role}/templates/{role}.service": SERVICE.format("").replace("Description=Web", f"After={other}.service")}
         self.assertEqual([claim[0] for claim in self.claims(files)], ["GR002"])
 
-    def test_other_destinations_are_left_alone(self):
+    def test_other_destinations_give_no_name(self):
         for kind, text in {
             "variable name": TASK.replace("docker", "{{ name }}"),
             "another program": TASK.replace(DESTINATION, "/etc/avahi/services/web.service"),
@@ -58,8 +58,9 @@ class Tasks(LintCase):
             "malformed": TASK + "  - [\n",
         }.items():
             with self.subTest(kind):
-                self.assertEqual(self.claims({TASKS: text, OVERRIDE: WRONG, "web.service": SERVICE.format("")}), [])
-                self.assertIn(f"left out {OVERRIDE}", self.last_line)
+                self.write({TASKS: text, OVERRIDE: WRONG, "web.service": SERVICE.format("")})
+                self.assertEqual([(finding["severity"], finding.get("unit")) for finding in self.lint(".")], [("warning", None)])
+                self.assertIn(f"checked only the lines of {OVERRIDE}", self.last_line)
 
     def test_a_cycle_through_a_drop_in_is_a_warning_for_each_unit_that_gets_it(self):
         files = {

@@ -56,13 +56,13 @@ class Findings(LintCase):
 
     def test_a_placeholder_does_not_hide_the_names_beside_it(self):
         for line, expected in [("After=api.service {{ data }}.mount", ["warning"]), ("After={{ api.service }}", []),
-                               ("After={% if late %} api.service {% endif %}", [])]:
+                               ("After={% if late %} api.service {% endif %}", ["warning"])]:
             self.write({"api.service": API, "queue.service.j2": unit(line)})
             self.assertEqual([one["severity"] for one in self.lint(".", "--select", "GR002")], expected, line)
 
     def test_no_error_comes_or_goes(self):
         self.write({**CYCLE, ".imagegen.yaml": "lint:\n  severity: {GR002: error}\n"})
-        runs = [["."], [".", "--fail-on", "warning"], ["a", "b"]]
+        runs = [[".", "--fail-on", "error"], ["."], ["a", "b", "--fail-on", "error"]]
         self.assertEqual([self.imagegen("lint", *words).returncode for words in runs], [0, 1, 1])
         self.write({"a/api.service": API, "a/queue.service": QUEUE, "b/log.service": unit("Requires=api.service", "After=api.service")})
         self.assertEqual([one["severity"] for one in self.lint(".") if "cycle" in one["name"]], ["error"])

@@ -148,7 +148,7 @@ class ExistingUnits(FleetCase):
 
     def test_a_drop_in_closes_a_cycle_with_its_packages_own_order(self):
         self.write(fleet() | self.existing("web", "nginx.service", "unit: {Unit: {Before: network.target}}\n"))
-        self.assertIn("assumes a host with nginx-common", self.run_with_status(0, "lint", "--all"))
+        self.assertIn("assumes a host with nginx-common", self.run_with_status(1, "lint", "--all"))
 
     def test_what_the_package_may_have_is_not_missed(self):
         lines = "unit: {Unit: {Requires: helper.socket}, Service: {RestartSec: 5, EnvironmentFile: /etc/default/haproxy}}\n"

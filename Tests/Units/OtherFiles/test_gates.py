@@ -18,7 +18,7 @@ class FailOnCycle(LintCase):
 
     def test_errors_and_cycles_fail_and_other_warnings_do_not(self):
         self.assertEqual([self.status(files, "--fail-on", "cycle") for files in (CYCLE, WARNING, ERROR)], [1, 0, 1])
-        self.assertEqual(self.status(CYCLE), 0)
+        self.assertEqual((self.status(CYCLE), self.status(CYCLE, "--fail-on", "error")), (1, 0))
         self.assertEqual(self.status(CYCLE | {".imagegen.yaml": "lint: {severity: {GR004: note}}"}, "--fail-on", "cycle"), 0)
 
     def test_the_option_overrides_the_file(self):

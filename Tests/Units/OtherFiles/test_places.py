@@ -60,7 +60,7 @@ class Places(LintCase):
         self.assertRegex(self.last_line, re.escape(
             "read 2 units, 1 drop-in and 2 other files in 4 directories; left out n/b.link (cannot be read), "
             "q/db.container.j2 (its result is beside it), Dockerfile.container, doc/a.pod (not for systemd)") + "$")
-        self.assertEqual(self.codes("doc/a.pod"), [])
+        self.assertEqual(self.codes("doc/a.pod"), ["SY099"])
         self.assertIn("left out doc/a.pod (not for systemd)", self.last_line)
 
     def test_only_named_files_are_reported_with_their_drop_ins(self):

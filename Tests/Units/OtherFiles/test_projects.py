@@ -80,10 +80,10 @@ class Output(LintCase):
         unnamed = {"files/override.conf": "[Service]\nRestart=allways\n", "templates/systemd.j2": wrong}
         self.write({"a/job.service##h.box": wrong, "a/db.container##h.box": CONTAINER + "A=1\n", **unnamed,
                     "install.sh": f"cat <<E\n{wrong}E\n", "a.bin": b"\0\n[Unit]\n", "notes.txt": "see [Unit]\n"})
-        self.assertEqual(self.codes("."), ["QD001", "SY013"])
-        left = json.loads(self.imagegen("lint", ".", "--format", "json").stdout)["leftOut"]
-        self.assertEqual([one["path"] for one in left], ["files/override.conf", "install.sh", "templates/systemd.j2"])
-        self.assertIn("templates/systemd.j2 (not named as a unit: name it on the command line, or in installed-as)", self.last_line)
+        self.assertEqual(self.codes("."), ["QD001", "SY013", "SY013", "SY013"])
+        answer = json.loads(self.imagegen("lint", ".", "--format", "json").stdout)
+        self.assertEqual(([one["path"] for one in answer["leftOut"]], answer["judgedByLine"]), (["install.sh"], list(unnamed)))
+        self.assertIn("templates/systemd.j2 (name unknown: add it to installed-as)", self.last_line)
         self.assertEqual(self.codes(*unnamed), ["SY013", "SY013"])
         self.write({".imagegen.yaml": "lint: {installed-as: {templates/systemd.j2: web.service}}\n"}, fresh=False)
         self.assertEqual(self.codes("."), ["QD001", "SY013", "SY013"])

@@ -99,7 +99,7 @@ class UnknownNames(LintCase):
         [finding] = self.lint(".")
         self.assertEqual((finding["code"], finding["severity"]), ("SY001", "warning"))
         self.assertEqual(self.imagegen("lint", ".").returncode, 0)
-        self.assertEqual(self.last_line, "read 0 units and 1 drop-in in 1 directory")
+        self.assertIn("checked only the lines of roles/web/templates/timeout.conf.j2", self.last_line)
 
     def test_only_its_own_lines_count(self):
         cycle = SERVICE.format("").replace("Description=Web", "Before=sysinit.target")

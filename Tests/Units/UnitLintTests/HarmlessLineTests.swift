@@ -170,7 +170,9 @@ import UnitGraphs
     #expect(codes(service(line) + "WantedBy=halt.target reboot.target\n") == found)
   }
 
-  @Test(arguments: [("", ["GR058 warning"]), ("[Install]\nWantedBy=default.target\n", ["GR003 error"])])
+  @Test(arguments: [
+    ("", ["GR058 warning"]), ("[Install]\nWantedBy=default.target\n", ["GR003 error", "GR059 warning"]),
+  ])
   func `the graphical session starts after a user's timers, unless the login pulls it in`(
     install: String, found: [String]
   ) {

@@ -25,6 +25,8 @@ struct LintCoverage {
   private let lacksDefinitions: Bool
   /// Templates for which the rules about a whole file did not run.
   private let judgedByLine: [String]
+  /// The same for files whose name as a unit is unknown.
+  private let unnamed: [String]
 
   /// So many paths are named for each reason; programs get all.
   private static let named: Int = 3
@@ -61,7 +63,8 @@ struct LintCoverage {
       + Set(hosts.compactMap(\.node).flatMap(\.ownModulePaths)).sorted().map { LeftOut($0, .nixModule) }
     systems = Set(hosts.compactMap(\.system?.description)).sorted()
     lacksDefinitions = hosts.contains { $0.system?.hasDefinitions == false }
-    self.judgedByLine = judgedByLine.compactMap(registry.path).sorted()
+    unnamed = hosts.filter(\.hasUnknownName).map(\.title)
+    self.judgedByLine = Set(judgedByLine.compactMap(registry.path)).subtracting(unnamed).sorted()
   }
 
   /// Counts the nodes and units of whole fleets too.
@@ -109,6 +112,10 @@ struct LintCoverage {
         "; judged \(counted(judgedByLine.count, "template")) only line by line: "
         + judgedByLine.abridged(to: Self.named)
     }
+    if !unnamed.isEmpty {
+      read +=
+        "; checked only the lines of \(unnamed.abridged(to: Self.named)) (name unknown: add it to installed-as)"
+    }
     return leftOut.isEmpty ? read : read + "; left out " + Self.describe(leftOut)
   }
 
@@ -127,6 +134,7 @@ struct LintCoverage {
     let rows: [JSONValue] = leftOut.map {
       .object(["path": .string($0.path), "reason": .string($0.reason.rawValue)])
     }
+    let judgedByLine = (judgedByLine + unnamed).sorted()
     return (rows.isEmpty ? [] : [.init("leftOut", .array(rows))])
       + (judgedByLine.isEmpty ? [] : [.init("judgedByLine", .strings(judgedByLine))])
   }

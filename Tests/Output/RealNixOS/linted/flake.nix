@@ -40,7 +40,10 @@
         ];
         tolerated-cycle = lintedSystem [
           cycles.boot-splash
-          { imagegen.lint.failOn = "error"; }
+          {
+            imagegen.lint.failOn = "error";
+            imagegen.lint.settings.severity.GR002 = "warning";
+          }
         ];
         refused-warning = lintedSystem [
           (inStore "own-warning.nix")
