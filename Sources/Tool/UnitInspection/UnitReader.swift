@@ -129,7 +129,7 @@ struct UnitReader {
       if case .failure(.missing) = found { continue }
       if case .success(let file) = found, file.kind != .file { continue }
       guard case .success(let file) = found,
-        let bytes = try? HostFile.read(paths.host(file.path), limit: Self.maximumBytes)
+        let bytes = try? HostFile.read(paths.host(file.path), limit: Self.maximumBytes), !bytes.contains(0)
       else {
         leftOut.append(LeftOut(directory.shown(table.fileName), .unreadable))
         continue
@@ -140,6 +140,7 @@ struct UnitReader {
         layer: Self.generatorLayer)
       entry.systemdVersion = systemdVersion
       entries.append(entry)
+      if file.path != place + "/" + table.fileName { linkedFiles[entry.source] = paths.host(file.path) }
     }
   }
 

@@ -70,7 +70,9 @@ struct UnitSearch {
         hasUnits = hasUnits || depth > 0 && Self.hasDropIns(path)
       case .directory where depth >= Self.deepest: leftOut.append(LeftOut(path, .beyondLimit))
       case .directory: open.append((path, depth + 1))
-      case .file where MountTable(fileName: entry.name[...]) != nil: tables.append(path)
+      case .file where MountTable(fileName: entry.name[...]) != nil,
+        .link where MountTable(fileName: entry.name[...]) != nil:
+        tables.append(path)
       case .link where UnitName(entry.name) != nil:
         hasUnits = hasUnits || FileContents.hasUnitSection(Self.text(at: path))
       case .link where !Self.isPartOfUnit(entry.name):

@@ -58,6 +58,15 @@ class Hooks(LintCase):
         self.assertIn("GR003", output)
         self.assertNotIn("SY001", output)
 
+    def test_the_variables_of_a_role_count_for_its_templates(self):
+        self.write({"roles/app/templates/web.service.j2": after("{{ earlier }}"), "roles/app/defaults/main.yml": "earlier: graphical.target\n"})
+        self.assertIn("ordering cycle", self.run_hook("roles/app/defaults/main.yml", status=1))
+
+    def test_a_commit_that_deletes_the_settings_is_checked_as_a_whole(self):
+        self.write({"web.service": after("cloud-final.service"), ".imagegen.yaml": "lint: {host-packages: {cloud-init: false}}"})
+        subprocess.run(f"git init --quiet && {COMMIT} && git rm --quiet .imagegen.yaml", shell=True, cwd=self.top, check=True)
+        self.assertIn("ordering cycle", self.run_hook(status=1))
+
     def test_the_manuals_hook_for_fleets_stops_a_mistake_in_a_profile(self):
         hook = re.search(r"- \{(id: imagegen-lint, .*--all.*)\}", (REPOSITORY / "docs/lint/ci-and-editors.md").read_text())[1]
         self.write({})

@@ -81,7 +81,7 @@ class Fleets(LintCase):
         modules = [f"module{number}.nix" for number in range(5)]
         self.write({f"profiles/rack/{name}": "{ }\n" for name in modules} | {
             "profiles/rack/fleet.yaml": NIXOS_FLEET,
-            "profiles/rack/services/web.yaml": "service: web\ncommand: [/run/current-system/sw/bin/sleep, infinity]\n",
+            "profiles/rack/services/web.yaml": "service: web\nprogram: {hello: {nix: nixpkgs#hello}}\ncommand: [{program: hello}]\n",
             "profiles/rack/nodes/one.yaml": NIXOS_NODE + f"nix: [{', '.join(modules)}]\n"})
         for words in (["--all"], ["--node", "one"]):
             self.assertEqual(self.codes(*words), [])

@@ -16,8 +16,11 @@ extension LintRequest {
       try LintInput(request, reading: request.units, registry: SourceRegistry())
     }
     guard let tree = units.tree else { return (self, try read(self)) }
-    let deleted = try Self.deletedUnits(in: tree)
-    guard !units.paths.isEmpty || !deleted.isEmpty else { return nil }
+    let deletedPaths = try Self.deletedPaths(in: tree)
+    let deleted = Self.units(ofFiles: deletedPaths)
+    // Without its settings, any file of a directory may have new findings.
+    let losesSettings = deletedPaths.contains { $0.pieces(at: "/").last == LintConfiguration.fileName[...] }
+    guard !units.paths.isEmpty || !deleted.isEmpty || losesSettings else { return nil }
     let takesAllFiles = Self.hookSelectsFiles
     var request = self
     request.units.namesUnnamedFiles = takesAllFiles
@@ -36,6 +39,8 @@ extension LintRequest {
       }
     }
     request.units.paths += Self.files(in: input, referringTo: deleted)
+    request.units.paths += Self.templates(in: input, filledBy: units.paths)
+    if losesSettings { request.units.paths.append(tree) }
     if request.units.paths.isEmpty {
       request.units.tree = nil
       return units.hasNodes ? (request, try read(request)) : nil
@@ -46,25 +51,42 @@ extension LintRequest {
     return (request, hasSameSettings ? input : try read(request))
   }
 
-  /// Returns the units whose files, drop-ins or links the last commit has, and the work tree lacks.
-  private static func deletedUnits(in tree: String) throws(CommandFailure) -> Set<UnitName> {
+  /// Returns the files that the last commit has, and the work tree lacks.
+  private static func deletedPaths(in tree: String) throws(CommandFailure) -> [String] {
     let git = Git(directory: tree)
     // Before the first commit, and outside a repository, nothing can be deleted.
     guard git.line("rev-parse", "--quiet", "--verify", "HEAD") != nil else { return [] }
-    let paths: [String]
     do {
-      paths = try git.records(["diff-index", "--name-only", "--diff-filter=D", "--relative", "-z", "HEAD"])
+      return try git.records(["diff-index", "--name-only", "--diff-filter=D", "--relative", "-z", "HEAD"])
     } catch {
       throw CommandFailure(
         status: .environment, message: "git cannot list the deleted files: \(error.message)",
         help: "run `git status` to see what is wrong with the repository")
     }
+  }
+
+  /// Returns the units that some files are, or whose drop-ins or links they are.
+  private static func units(ofFiles paths: [String]) -> Set<UnitName> {
     let names = paths.flatMap { $0.pieces(at: "/").suffix(2) }.map { component in
       let name = String(component)
       let isDirectory = UnitSearch.isPartOfUnit(name)
       return isDirectory ? name.pieces(at: ".").dropLast().joined(separator: ".") : name
     }
     return Set(names.compactMap { UnitName($0) ?? UnitSourceNames.variant($0)?.unit })
+  }
+
+  /// Returns the paths of the templates of the Ansible roles whose variables are in some files.
+  private static func templates(in input: LintInput, filledBy paths: [String]) -> [String] {
+    let directories = paths.compactMap { path in
+      WorkingFolder.parent(ofLast: ["defaults", "vars"], in: UnitPlaces.place(of: path)).map {
+        $0 + "/templates/"
+      }
+    }
+    guard !directories.isEmpty else { return [] }
+    let templates = input.selection.hosts.flatMap(\.files.entries).filter(\.isTemplate)
+    return templates.compactMap { input.selection.registry.path(of: $0.source) }.filter { path in
+      directories.contains(where: UnitPlaces.place(of: path).hasPrefix)
+    }
   }
 
   /// Returns the paths of the files that belong to some units, start them or name them.
@@ -93,7 +115,9 @@ extension LintRequest {
     paths += [input.setup.folder.map { $0 + "/" + LintConfiguration.fileName }, input.setup.baseline]
     paths += input.inferred.origins.values.joined().map(Optional.some)
     paths += input.selection.leftOut.map(\.path).filter { path in
-      path.pieces(at: "/").last.flatMap { UnitName.resembled(by: String($0)) } != nil
+      path.pieces(at: "/").last.map {
+        UnitName.resembled(by: String($0)) != nil || MountTable(fileName: $0) != nil
+      } == true
     }
     return Set(paths.compactMap { $0.map(UnitPlaces.place) })
   }

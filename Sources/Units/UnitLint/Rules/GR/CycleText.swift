@@ -104,12 +104,22 @@ struct CycleText {
       ways.append("start \(early) later: it cannot both finish in the early boot and wait for the network")
     }
     for edge in cycle.edges where edge.origin.word == "file" && isOwn(edge) {
-      ways.append(table(of: edge).map { change(of: edge, in: $0) } ?? removal(of: edge))
+      guard let table = table(of: edge) else {
+        ways.append(removal(of: edge))
+        continue
+      }
+      ways += [change(of: edge, in: table)].compactMap(\.self)
+    }
+    for edge in cycle.edges
+    where edge.origin.word == "implicit" && isOwn(edge) && table(of: edge) == .crypttab {
+      guard context.graph.nodes[Int(edge.to)].name.type == .mount else { continue }
+      ways.append(
+        "keep the key and the image of \(context.name(of: edge.owner)) outside \(context.name(of: edge.to))")
     }
     for edge in cycle.edges where isStandard(edge) && isOwn(edge) {
       let owner = context.graph.nodes[Int(edge.owner)].name
       if let table = table(of: edge) {
-        if edge.kind == .before { ways.append("add nofail to the options of \(owner) in \(table.fileName)") }
+        ways += [release(from: edge, in: table)].compactMap(\.self)
         continue
       }
       let purpose =
@@ -134,14 +144,27 @@ struct CycleText {
     return span.flatMap { context.set.tables[$0.source]?.kind }
   }
 
-  private func change(of edge: DependencyEdge, in table: MountTable) -> String {
-    let owner = context.name(of: edge.owner)
-    if let option = context.graph.span(of: edge).flatMap(context.set.option(at:)) {
-      return "remove \(option) from the options of \(owner) in \(table.fileName)"
+  /// Returns how to take a dependency out of a table, or `nil` if its line cannot do without it.
+  private func change(of edge: DependencyEdge, in table: MountTable) -> String? {
+    guard let option = context.graph.span(of: edge).flatMap(context.set.option(at:)) else {
+      return release(from: edge, in: table)
     }
-    return edge.kind == .before
-      ? "add nofail to the options of \(owner) in \(table.fileName)"
-      : "take \(owner) out of \(table.fileName), so that it need not wait for \(context.name(of: edge.to))"
+    return "remove \(option) from the options of \(context.name(of: edge.owner)) in \(table.fileName)"
+  }
+
+  /// Returns how to keep a target from waiting for the unit of a line, or `nil` if the dependency is not of that kind.
+  private func release(from edge: DependencyEdge, in table: MountTable) -> String? {
+    guard edge.kind == .before else { return nil }
+    let owner = context.graph.nodes[Int(edge.owner)].name
+    let options = "the options of \(owner) in \(table.fileName)"
+    if owner.type == .swap, context.name(of: edge.to) == "swap.target" {
+      return "add noauto to \(options), and turn it on with a later service"
+    }
+    let targets = ["cryptsetup.target", "local-fs.target", "remote-cryptsetup.target", "remote-fs.target"]
+    guard targets.contains(context.name(of: edge.to)), owner.type == .mount || table == .crypttab else {
+      return nil
+    }
+    return "add nofail to \(options)"
   }
 
   private func removal(of edge: DependencyEdge) -> String {
@@ -160,7 +183,9 @@ struct CycleText {
 
   /// A mount that comes before local-fs.target by default.
   private var localMount: UnitName? {
-    let edge = cycle.edges.first { $0.origin == .standard && context.name(of: $0.to) == "local-fs.target" }
+    let edge = cycle.edges.first {
+      ($0.origin == .standard || table(of: $0) != nil) && context.name(of: $0.to) == "local-fs.target"
+    }
     return edge.map { context.graph.nodes[Int($0.from)].name }.flatMap { $0.type == .mount ? $0 : nil }
   }
 
@@ -168,7 +193,9 @@ struct CycleText {
   private var earlyUnit: String? {
     let targets = ["sysinit.target", "basic.target", "local-fs.target", "sockets.target", "swap.target"]
     return cycle.edges.first { edge in
-      guard let later = edge.later, edge.origin.word == "file", edge.origin != .file(-1) else { return false }
+      guard let later = edge.later, edge.origin.word == "file", edge.origin != .file(-1),
+        table(of: edge) == nil
+      else { return false }
       return targets.contains(context.graph.nodes[Int(later)].name.description)
     }.flatMap(\.earlier).map { context.graph.nodes[Int($0)].name.description }
   }
