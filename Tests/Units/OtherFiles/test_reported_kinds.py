@@ -58,6 +58,12 @@ class FalseWarnings(LintCase):
         self.assertIn("BusyBox", helps["EX069"])
         self.assertIn("keeps its name when it is installed", helps["TP001"])
 
+    def test_the_name_of_a_mount_is_only_a_warning_in_a_template(self):
+        for name, severity in (("data.mount", "error"), ("data.mount.j2", "warning")):
+            header = "# {{ ansible_managed }}\n" if name.endswith(".j2") else ""
+            self.write({name: header + "[Mount]\nWhat=/dev/sdb1\nWhere=/srv/data\n"})
+            self.assertEqual([finding["severity"] for finding in self.lint(".") if finding["code"] == "MT001"], [severity])
+
     def test_a_service_that_retries_soon_gets_a_note_about_the_network(self):
         for lines, expected in (("Restart=always\nRestartSec=5\n", ("GR060", "note")), ("Restart=always\n", ("GR024", "warning")),
                                 ("Restart=always\nRestartSec=90\n", ("GR024", "warning")), ("RestartSec=5\n", ("GR024", "warning"))):

@@ -30,10 +30,14 @@ enum MountNames {
       else { return }
       let name = UnitName(path: path, type: type)
       guard name != item.unit.name else { return }
-      report.add(
-        item.finding(
-          rule, "the \(type.rawValue) unit for \(path) cannot be named \(item.unit.name)", at: index,
-          help: name.map { "rename the file to \($0)" }
-            ?? "set \(item.unit.settings[index].name)= to an absolute path"))
+      var finding = item.finding(
+        rule, "the \(type.rawValue) unit for \(path) cannot be named \(item.unit.name)", at: index,
+        help: name.map { "rename the file to \($0)" }
+          ?? "set \(item.unit.settings[index].name)= to an absolute path")
+      // Whoever renders a template has to name the result, and may choose another name.
+      if item.unit.fragments.first.map(item.context.placeholders.isBuilt) == true {
+        finding.severity = .warning
+      }
+      report.add(finding)
     })
 }
