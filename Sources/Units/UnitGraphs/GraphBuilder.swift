@@ -112,12 +112,6 @@ struct GraphBuilder {
     if graph.set.units.contains(where: { $0.name.type == .mount }) {
       addMounts(ofStockUnitsExcept: replaced)
     }
-    // The generator of fstab always asks for this service.
-    if !graph.set.tables.isEmpty, let target = graph.node(named: "local-fs.target"),
-      let service = graph.node(named: "systemd-remount-fs.service")
-    {
-      add(.wants, Int32(target), Int32(service), .standard, owner: Int32(target))
-    }
     for (index, link) in graph.set.links.enumerated() {
       let from = node(link.dependent)
       add(link.kind, from, resolve(link.dependency, for: link.dependent), .link(Int32(index)), owner: from)
@@ -165,6 +159,7 @@ struct GraphBuilder {
         .defaultDependencies, unit.hasFile || graph.hasDefaults[Int(number)])
       replaced.insert(number)
     }
+    replaced.formUnion(takeOverStockInstances())
     guard !replaced.isEmpty else { return [] }
     // Whether a stock target waits for such a unit depends on what the unit says now.
     let nodes = graph.nodes
@@ -177,6 +172,23 @@ struct GraphBuilder {
       recordForTargetOrdering(edge.kind, from: edge.from, to: edge.to)
     }
     return replaced
+  }
+
+  /// Lets the instances that stock units name follow the set's templates and their drop-ins. Returns their nodes.
+  private mutating func takeOverStockInstances() -> [Int32] {
+    guard graph.set.units.contains(where: \.name.isTemplate) else { return [] }
+    var instances: [Int32] = []
+    for (number, node) in zip(Int32(0)..., graph.nodes) where node.name.isInstance && node.unit == nil {
+      guard let index = graph.set.index(providing: node.name) else { continue }
+      let template = graph.set.units[index]
+      let facts = facts(of: template, as: node.name)
+      graph.nodes[Int(number)] = UnitNode(
+        name: node.name, state: state(of: template, as: node.name), unit: index)
+      graph.hasDefaults[Int(number)] = facts.hasDefaultDependencies
+      if !template.isMasked { pending.append((number, facts)) }
+      instances.append(number)
+    }
+    return instances
   }
 
   /// Makes the stock units wait for the set's mounts, which their own graph does not have.

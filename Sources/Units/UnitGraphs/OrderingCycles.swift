@@ -100,6 +100,7 @@ extension UnitGraph {
       return []
     }
     var found = Set(Self.passiveTargets.compactMap(node(named:)).filter { nodes[$0].state == .stock })
+    found.formUnion(Self.unitsOfEveryBoot.compactMap(node(named:)).filter { nodes[$0].canStart })
     // Paths and timers start theirs when the boot is over, or never.
     let later = Set(
       edges.lazy.filter { edge in
@@ -113,24 +114,35 @@ extension UnitGraph {
     }
     found.formUnion(
       ordered.subtracting(later).filter {
-        !Self.isOfOtherBoots(nodes[$0].name) && !Self.onDemand.contains(nodes[$0].name.prefix)
+        let name = nodes[$0].name
+        return !Self.isOfOtherBoots(name) && !Self.onDemand.contains(name.prefix) && !name.isInstance
+          && !Self.rareTargets.contains(name.description)
       })
     return found.sorted().map { (Int32(truncatingIfNeeded: boot), Int32(truncatingIfNeeded: $0)) }
   }
 
-  /// What a login, a device, a call on the bus or a connection starts in a transaction of its own, and what a usual host
-  /// does not start at all.
+  /// What a generator, or systemd's own presets, add to the boot.
+  private static let unitsOfEveryBoot: [String] = [
+    "getty@tty1.service", "remote-fs.target", "systemd-remount-fs.service",
+  ]
+
+  /// The targets that a usual host does not start.
+  private static let rareTargets: Set<String> = [
+    "cryptsetup-pre.target", "getty-pre.target", "remote-cryptsetup.target", "remote-fs-pre.target",
+    "veritysetup-pre.target",
+  ]
+
+  /// What a login, a device, a call on the bus or a connection starts, in a transaction of its own.
   static let onDemand: Set<String> = [
-    "autovt", "getty-pre", "graphical-session", "graphical-session-pre", "systemd-backlight",
+    "autovt", "graphical-session", "graphical-session-pre", "systemd-backlight",
     "systemd-coredump",
     "systemd-hostnamed", "systemd-importd", "systemd-localed", "systemd-machined", "systemd-portabled",
     "systemd-rfkill", "systemd-timedated", "user", "user-runtime-dir", "xdg-desktop-autostart",
   ]
 
   private static let passiveTargets = [
-    "cryptsetup-pre.target", "first-boot-complete.target", "local-fs-pre.target",
-    "network.target", "network-pre.target", "nss-lookup.target", "nss-user-lookup.target",
-    "remote-fs-pre.target", "rpcbind.target", "time-set.target", "time-sync.target", "veritysetup-pre.target",
+    "first-boot-complete.target", "local-fs-pre.target", "network.target", "network-pre.target",
+    "nss-lookup.target", "nss-user-lookup.target", "rpcbind.target", "time-set.target", "time-sync.target",
   ]
 
   /// Whether a unit of systemd belongs to the end of a boot, to a sleep or to a boot of another kind.
@@ -188,7 +200,22 @@ private struct StartSearch {
         latent.append(OrderingCycle(ring, anchor: ring.units[0], victims: []))
       }
     }
-    return (started, latent)
+    guard let boot = anchors.first, !latent.isEmpty || started.contains(where: { $0.anchor != boot }) else {
+      return (started, latent)
+    }
+
+    // Each line is in one ring at most, so another ring may have taken the line of a cycle of the boot.
+    let ofBoot = started.filter { $0.anchor == boot }
+    let known = excluded + ofBoot.flatMap { graph.ownCauses(among: $0.edges) }
+    var bootSearch = RingSearch(in: graph, among: pulls.marks(from: [boot]) { $0.pullsIn }, without: known)
+    let knownRings = Set(ofBoot.map { Set($0.units) })
+    let hidden = bootSearch.findRings(limitedToOwnUnits: limitedToOwnUnits).compactMap(firstStart).filter {
+      !knownRings.contains(Set($0.units))
+    }
+    let causes = Set(hidden.flatMap { graph.ownCauses(among: $0.edges) })
+    let isDistinct = { (cycle: OrderingCycle) in causes.isDisjoint(with: graph.ownCauses(among: cycle.edges))
+    }
+    return (started.filter(isDistinct) + hidden, latent.filter(isDistinct))
   }
 
   /// The starts that bring along the ring's first and second unit, in order of preference.

@@ -18,7 +18,9 @@ public struct StockKnowledge: Sendable {
   }
 
   /// A whole system: the units of systemd 252, with the names that later versions add, and no others.
-  public static let standard = StockKnowledge(table: table, .system)
+  public static let standard = StockKnowledge(table: table + loginBarrier, .system)
+  /// What systemd's own drop-in adds to the managers of users. The table has only unit files.
+  private static let loginBarrier: String = " user@.service a=systemd-user-sessions.service"
   /// The same for the manager of a user.
   public static let user = StockKnowledge(table: userTable, .user)
   /// Nothing beyond what the manager makes itself: for a folder that is all there is.
@@ -35,14 +37,16 @@ public struct StockKnowledge: Sendable {
 
   /// Returns the knowledge for the system manager of a version of systemd.
   public static func standard(for version: SystemdVersion) -> StockKnowledge {
-    version.isAtLeast(256) ? withTemporaryFilesInMemory : standard
+    version.isAtLeast(256) ? ofDebian13 : standard
   }
 
-  /// Since Debian 13, systemd mounts /tmp in memory, so the local file systems wait for the swap.
-  private static let withTemporaryFilesInMemory: StockKnowledge = StockKnowledge(
-    table: table
-      + " tmp.mount D=no a=swap.target b=local-fs.target b=umount.target C=umount.target local-fs.target W=tmp.mount",
-    .system)
+  /// Since Debian 13, /tmp is in memory and waits for the swap, and the early boot sets up the TPM with a file in /var.
+  private static let ofDebian13: StockKnowledge = StockKnowledge(
+    table: table + loginBarrier + """
+       tmp.mount D=no a=swap.target b=local-fs.target b=umount.target C=umount.target local-fs.target W=tmp.mount
+      systemd-tpm2-setup.service D=no M=/var/lib/systemd a=systemd-remount-fs.service b=sysinit.target
+      sysinit.target W=systemd-tpm2-setup.service
+      """, .system)
 
   /// The same for some units of a system, such as a project's or a package's: any other unit may be installed.
   public var amongOthers: StockKnowledge {

@@ -1,6 +1,7 @@
 """Gives random hosts to imagegen and to systemd, and compares their verdicts. Needs root.
 
-They agree if imagegen reports an error for an ordering cycle exactly when systemd finds a cycle in the boot.
+They agree if imagegen reports an error for an ordering cycle exactly when systemd finds a cycle in the boot. An error about
+the start of another unit, such as the mount behind an automount, is judged by a boot that starts this unit too.
 """
 
 import argparse
@@ -54,9 +55,16 @@ def find_disagreements(linter: Linter, seed: int, verdict: Verdict, modes: list[
     tree = random_host(seed)
     findings = {mode: linter.cycles(tree, mode) for mode in modes}
     return [
-        Disagreement(seed, mode, tree, verdict, found)
-        for mode, found in findings.items() if bool(boot_errors(found)) != bool(verdict.cycle)
+        Disagreement(seed, mode, tree, verdict, found) for mode, found in findings.items()
+        if bool(boot_errors(found)) != bool(verdict.cycle) and not confirms_other_starts(linter.judge, tree, boot_errors(found))
     ]
+
+
+def confirms_other_starts(judge: Judge, tree: Tree, errors: list[dict]) -> bool:
+    """Returns whether there are errors, and systemd finds a cycle as soon as it starts the unit that each of them names."""
+    units = [re.search(r"(?:to start|so starting) (\S+?),? ", error["message"])[1] for error in errors]
+    hosts = [tree | {f"{trees.UNITS}/multi-user.target.wants/{unit}": f"-> ../{unit}"} for unit in units]
+    return bool(hosts) and all(verdict.cycle for verdict in judge.verdicts(hosts))
 
 
 def edge_differences(verdict: Verdict, edges: set[Edge]) -> list[tuple[str, Edge]]:

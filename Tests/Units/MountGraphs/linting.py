@@ -27,6 +27,7 @@ class Linter:
     """Runs imagegen in `directory`, for the judge's version of systemd."""
 
     def __init__(self, judge: Judge, directory: Path):
+        self.judge = judge
         self.version = judge.version
         self.directory = directory
         judge.write_host(directory / Mode.ROOT.value)

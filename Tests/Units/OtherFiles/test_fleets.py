@@ -100,7 +100,7 @@ command: [{program: main}]
     def test_a_cycle_through_another_package_is_a_warning_that_can_be_accepted(self):
         self.write(fleet("unit: {Unit: {After: cloud-final.service}}\n"))
         for command in (["lint", "--node", "n0001"], ["build", "n0001"], ["lint", "--all"]):
-            output = self.run_with_status(0, *command)
+            output = self.run_with_status(int(command[0] == "lint"), *command)
             self.assertRegex(output, r"warning\[GR004\].*assumes a host with cloud-init")
         self.configure(re.search(r"\.imagegen\.yaml: lint: {(.*)}", output)[1])
         self.assertEqual(self.lint("--all"), [])

@@ -86,4 +86,4 @@ class Output(LintCase):
         self.assertIn("templates/systemd.j2 (name unknown: add it to installed-as)", self.last_line)
         self.assertEqual(self.codes(*unnamed), ["SY013", "SY013"])
         self.write({".imagegen.yaml": "lint: {installed-as: {templates/systemd.j2: web.service}}\n"}, fresh=False)
-        self.assertEqual(self.codes("."), ["QD001", "SY013", "SY013"])
+        self.assertEqual([one["severity"] for one in self.lint(".") if one["code"] == "SY013"].count("error"), 2)

@@ -33,7 +33,7 @@ class Tables(LintCase):
         text = self.helps(UNRELATED | {"etc/fstab": table.format("sw")})
         self.assertIn("add noauto to the options of srv-swap.swap", text)
         self.assertNotIn("nofail", text)
-        self.assertEqual(self.helps(UNRELATED | {"etc/fstab": table.format("noauto")}), "")
+        self.assertEqual(self.found(UNRELATED | {"etc/fstab": table.format("noauto")}), [])
 
     def test_a_key_on_the_disk_that_it_unlocks_is_told_to_move(self):
         mounts = {"etc/fstab": "/dev/mapper/data /srv/data ext4 defaults 0 2\n"}

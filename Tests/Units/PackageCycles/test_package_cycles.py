@@ -129,7 +129,7 @@ class AgreementWithSystemd(CycleCase):
 
     def test_a_local_mount_after_the_network(self):
         mount = "[Unit]\n" + "\n".join(ONLINE) + "\n[Install]\nWantedBy=multi-user.target\n[Mount]\nWhat=/dev/sdb\nWhere=/srv\n"
-        self.assertIn("add _netdev to Options=", self.assert_cycle({"srv.mount": mount}, "ifupdown")["help"])
+        self.assertIn("add _netdev to the options of srv.mount", self.assert_cycle({"srv.mount": mount}, "ifupdown")["help"])
         self.assert_no_cycle({"srv.mount": mount + "Options=_netdev\n"})
 
     def test_a_socket_may_wait_for_a_service_of_the_early_boot(self):
@@ -180,10 +180,9 @@ class Assumptions(CycleCase):
         [warning] = self.cycles(self.late | unit("service", "After=app.service", name="web"))
         self.assertNotIn("add After=", warning["help"])
 
-    def test_the_offered_comment_accepts_the_cycle(self):
+    def test_a_comment_accepts_the_cycle(self):
         [warning] = self.cycles(self.late)
-        comment = re.search("`(# .*)`", warning["help"])[1]
-        self.write(unit("service", comment, "After=cloud-final.service"))
+        self.write(unit("service", f"# imagegen: ignore[{warning['code']}]", "After=cloud-final.service"))
         self.assertEqual(self.lint("."), [])
 
     def test_the_projects_own_unit_wins_in_any_directory(self):

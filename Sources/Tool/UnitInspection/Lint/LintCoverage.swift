@@ -45,12 +45,11 @@ struct LintCoverage {
     units =
       hosts.reduce(unitFiles.count) { $0 + $1.generated.count } + shippedFiles.count { !$0.isInSubdirectory }
     dropIns = dropInFiles.count + shippedFiles.count(where: \.isInSubdirectory)
-    let others: Set<SourceID> = Set(
-      hosts.flatMap { host in
-        host.companions.files.map(\.source).filter { host.files.asked?.contains($0) ?? true }
-      }
-    ).subtracting(unitFiles).subtracting(dropInFiles)
-      .union(asked.filter { MountTable(rawValue: $0.path) != nil }.map(\.source))
+    let companions: [SourceID] = hosts.flatMap { host in
+      host.companions.files.map(\.source).filter { host.files.asked?.contains($0) ?? true }
+    }
+    let tables: [SourceID] = asked.filter { MountTable(rawValue: $0.path) != nil }.map(\.source)
+    let others: Set<SourceID> = Set(companions + tables).subtracting(unitFiles).subtracting(dropInFiles)
     otherFiles = hosts.reduce(others.count) { $0 + ($1.written?.count ?? 0) }
     let paths: [String] = unitFiles.union(dropInFiles).union(others).compactMap { registry.path(of: $0) }
     let parents: [String] = paths.filter { $0 != UnitPlaces.input }.map { path in

@@ -9,7 +9,9 @@ public struct UnreadPlace: Sendable {
 
 extension LintAnswer {
   public var unread: [UnreadPlace] {
-    leftOut.filter { ![.foreign, .embedded].contains($0.reason) }.map {
+    // Nothing but the lines of a file without a name has been read.
+    let unnamed = hosts.filter(\.hasUnknownName).map { LeftOut($0.title, .unnamed) }
+    return (leftOut + unnamed).filter { ![.foreign, .embedded].contains($0.reason) }.map {
       UnreadPlace(
         path: $0.path, reason: $0.reason.rawValue, isFailure: [.unreadable, .beyondLimit].contains($0.reason))
     }

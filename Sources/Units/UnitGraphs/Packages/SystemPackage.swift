@@ -23,7 +23,7 @@ public final class SystemPackage: Sendable {
   /// The packages that are assumed if a unit names a target, because their daemons delay it.
   static let namesByTarget: [String: [String]] = [
     "nss-lookup.target": ["unbound"], "nss-user-lookup.target": ["sssd-common", "winbind"],
-    "rpcbind.target": ["rpcbind"], "time-sync.target": ["chrony"],
+    "remote-fs-pre.target": ["nfs-common"], "rpcbind.target": ["rpcbind"], "time-sync.target": ["chrony"],
   ]
   /// A host uses at most one package of each group.
   static let exclusiveGroups: [[String]] = [

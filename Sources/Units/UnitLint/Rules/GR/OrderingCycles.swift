@@ -198,7 +198,8 @@ extension OrderingCycleRules {
 
   private static func isStartedApart(_ cycle: OrderingCycle, in context: LintContext) -> Bool {
     CycleSurvey.spansLogin(cycle, in: context.graph, manager: context.stock.manager)
-      || needsInstance(cycle, context) || needsRareInstance(cycle, context) || !fitsHost(cycle, in: context)
+      || needsInstance(cycle, context) || needsRareInstance(cycle, context)
+      || needsUndeclaredMount(cycle, context) || !fitsHost(cycle, in: context)
   }
 
   /// systemd-resolved starts before sysinit.target only since systemd 251.
@@ -227,6 +228,14 @@ extension OrderingCycleRules {
       return name.isTemplate && StockKnowledge.standard.has(name)
         && !["getty", "modprobe", "user", "user-runtime-dir"].contains(name.prefix)
     }
+  }
+
+  /// Returns whether a cycle runs through a mount or a swap that neither a file nor the host's fstab declares.
+  private static func needsUndeclaredMount(_ cycle: OrderingCycle, _ context: LintContext) -> Bool {
+    context.set.tables.values.contains { $0.kind == .fstab }
+      && cycle.units.lazy.map { context.graph.nodes[$0] }.contains { node in
+        node.state == .dynamic && !node.isPerpetual && [.automount, .mount, .swap].contains(node.name.type)
+      }
   }
 
   /// Whether a cycle joins a unit of an initrd with a service or socket of the running system, which an initrd may lack.
