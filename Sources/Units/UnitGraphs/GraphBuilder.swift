@@ -112,6 +112,12 @@ struct GraphBuilder {
     if graph.set.units.contains(where: { $0.name.type == .mount }) {
       addMounts(ofStockUnitsExcept: replaced)
     }
+    // Every host has this instance, even if no unit names it.
+    if others != nil, graph.set.index(of: "getty@.service") != nil,
+      let console = UnitName("getty@tty1.service")
+    {
+      _ = node(console)
+    }
     for (index, link) in graph.set.links.enumerated() {
       let from = node(link.dependent)
       add(link.kind, from, resolve(link.dependency, for: link.dependent), .link(Int32(index)), owner: from)
@@ -140,6 +146,8 @@ struct GraphBuilder {
     }
     var facts = DependencyFacts(unit, as: name, version: version)
     facts.declared += packageLinks[name] ?? []
+    // In a whole system, the links say which of systemd's own units are enabled.
+    if others == nil, !unit.isGenerated, stockFacts[name.description] != nil { facts.installed = [] }
     return facts
   }
 

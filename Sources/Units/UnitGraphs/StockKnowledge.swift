@@ -40,12 +40,15 @@ public struct StockKnowledge: Sendable {
     version.isAtLeast(256) ? ofDebian13 : standard
   }
 
-  /// Since Debian 13, /tmp is in memory and waits for the swap, and the early boot sets up the TPM with a file in /var.
+  /// Since Debian 13, /tmp is in memory and waits for the swap, the early boot sets up the TPM with a file in /var, and
+  /// each mount has its own services for quotas.
   private static let ofDebian13: StockKnowledge = StockKnowledge(
     table: table + loginBarrier + """
        tmp.mount D=no a=swap.target b=local-fs.target b=umount.target C=umount.target local-fs.target W=tmp.mount
       systemd-tpm2-setup.service D=no M=/var/lib/systemd a=systemd-remount-fs.service b=sysinit.target
       sysinit.target W=systemd-tpm2-setup.service
+      systemd-quotacheck@.service D=no B=%i.mount a=%i.mount
+      quotaon@.service D=no B=%i.mount a=%i.mount a=systemd-quotacheck@%i.service
       """, .system)
 
   /// The same for some units of a system, such as a project's or a package's: any other unit may be installed.

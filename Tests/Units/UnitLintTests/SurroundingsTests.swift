@@ -85,14 +85,16 @@ import UnitGraphs
     #expect(codes(text.replacing(place, with: "x y@z@")).contains("SY013 error"))
   }
 
-  /// Orders that no host can keep, though no unit at hand starts the targets.
+  /// Orders that a host cannot keep, though no unit at hand starts the targets.
   @Test(arguments: [
     ("network-online.target", "network.target"), ("network.target", "network-pre.target"),
     ("remote-fs.target", "remote-fs-pre.target"), ("network-online.target", "network-pre.target"),
   ])
   func `an order against that of the boot is a cycle`(after: String, before: String) {
     let text = "[Unit]\nWants=\(after)\nAfter=\(after)\nBefore=\(before)\n" + Self.service
-    #expect(codes(text) == ["GR002 error"] + (before == "network-pre.target" ? ["GR050 warning"] : []))
+    // Only the client of a network file system starts remote-fs-pre.target.
+    let cycle = before == "remote-fs-pre.target" ? "GR002 warning" : "GR002 error"
+    #expect(codes(text) == [cycle] + (before == "network-pre.target" ? ["GR050 warning"] : []))
     #expect(codes(text.replacing("Before=\(before)\n", with: "")) == [])
   }
 

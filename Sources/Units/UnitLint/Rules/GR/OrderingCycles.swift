@@ -217,7 +217,9 @@ extension OrderingCycleRules {
         guard context.isInstanceToEnable(node), let unit = context.unit(at: Int32(node))?.unit else {
           return false
         }
-        return unit.name.isTemplate && unit.value(.defaultInstance) != context.graph.nodes[node].name.instance
+        // A drop-in does not show the default instance of systemd's template for consoles.
+        let defaultInstance = unit.value(.defaultInstance) ?? (unit.name.prefix == "getty" ? "tty1" : nil)
+        return unit.name.isTemplate && defaultInstance != context.graph.nodes[node].name.instance
       }
   }
 
