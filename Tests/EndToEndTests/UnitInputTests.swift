@@ -23,6 +23,7 @@ import Testing
     try with(["empty/etc/x", "store/a.service", "lost/etc/systemd/x", "notes/readme", "typo/web.SERVICE"]) {
       place in
       try HostFile.link(place.folder + "/lost/etc/systemd/system", to: "/store")
+      try HostFile.write(Array("No unit.\n".utf8), to: place.folder + "/notes/readme", mode: 0o644)
       for (words, said) in [
         (["--root", "TYPO"], "cannot open TYPO"), (["--root", "store/a.service"], "is a file"),
         (["--root", "empty"], "no units in empty"), (["--root", "store"], "no units in store"),

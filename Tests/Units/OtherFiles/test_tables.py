@@ -28,12 +28,12 @@ class Tables(LintCase):
             self.assertIn(f"add {option} to the options of srv-films.mount", text)
             self.assertEqual(self.found({"etc/fstab": BIND_OF_SHARE.format("bind," + option)}), [])
 
-    def test_a_swap_file_on_a_late_mount_is_told_to_start_later(self):
-        table = "/dev/sdb1 /srv ext4 x-systemd.requires=web.service,nofail 0 0\n/srv/swap none swap {} 0 0\n"
-        text = self.helps(UNRELATED | {"etc/fstab": table.format("sw")})
-        self.assertIn("add noauto to the options of srv-swap.swap", text)
+    def test_a_swap_file_on_a_late_mount_is_told_to_move(self):
+        table = "/dev/sdb1 /srv ext4 x-systemd.requires=web.service,nofail 0 0\n{}/swap none swap sw 0 0\n"
+        text = self.helps(UNRELATED | {"etc/fstab": table.format("/srv")})
+        self.assertIn("move srv-swap.swap to a disk", text)
         self.assertNotIn("nofail", text)
-        self.assertEqual(self.found(UNRELATED | {"etc/fstab": table.format("noauto")}), [])
+        self.assertEqual(self.found(UNRELATED | {"etc/fstab": table.format("/var")}), [])
 
     def test_a_key_on_the_disk_that_it_unlocks_is_told_to_move(self):
         mounts = {"etc/fstab": "/dev/mapper/data /srv/data ext4 defaults 0 2\n"}

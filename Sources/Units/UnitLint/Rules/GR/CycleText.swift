@@ -158,7 +158,7 @@ struct CycleText {
     let owner = context.graph.nodes[Int(edge.owner)].name
     let options = "the options of \(owner) in \(table.fileName)"
     if owner.type == .swap, context.name(of: edge.to) == "swap.target" {
-      return "add noauto to \(options), and turn it on with a later service"
+      return "move \(owner) to a disk that needs no service of the later boot"
     }
     let targets = ["cryptsetup.target", "local-fs.target", "remote-cryptsetup.target", "remote-fs.target"]
     guard targets.contains(context.name(of: edge.to)), owner.type == .mount || table == .crypttab else {
