@@ -1,10 +1,11 @@
-extension String {
-  /// Returns whether any byte of the text's UTF-8 satisfies a predicate.
+extension String.UTF8View {
+  /// Returns whether any byte satisfies a predicate.
   ///
-  /// It reads the bytes in place, which is several times faster than going through `utf8`.
-  @inlinable public func containsByte(where predicate: (UInt8) -> Bool) -> Bool {
-    var text = self
-    return text.withUTF8 { unsafe $0.contains(where: predicate) }
+  /// It reads the bytes in place. The standard library's method asks the string for one byte at a time.
+  @inlinable public func contains(where predicate: (UInt8) -> Bool) -> Bool {
+    let bytes = span
+    for index in bytes.indices where predicate(bytes[index]) { return true }
+    return false
   }
 }
 
@@ -24,7 +25,7 @@ extension [UInt8] {
 
   /// Appends a text's UTF-8, with a replacement for each byte for which `escape` returns one.
   @inlinable public mutating func append(text: String, escaping escape: (UInt8) -> String?) {
-    guard text.containsByte(where: { escape($0) != nil }) else { return append(text: text) }
+    guard text.utf8.contains(where: { escape($0) != nil }) else { return append(text: text) }
     for byte in text.utf8 {
       if let replacement = escape(byte) { append(text: replacement) } else { append(byte) }
     }

@@ -5,12 +5,18 @@ public struct Git: Sendable {
     public let message: String
   }
 
-  /// Hooks get these for their own repository, relative to their own directory.
-  private static let unset = ["GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"].flatMap { ["-u", $0] }
-
   public let directory: String
+  /// The options with which env(1) removes the variables that git sets for a hook.
+  private let unset: [String]
 
-  public init(directory: String) { self.directory = directory }
+  /// - Parameter seesPendingCommit: Whether to use the index of the commit whose hook runs this program. With
+  ///   `git commit --all`, that is not the repository's own.
+  public init(directory: String, seesPendingCommit: Bool = false) {
+    self.directory = directory
+    // Hooks get these for their own repository, relative to their own directory.
+    let variables = ["GIT_DIR", "GIT_WORK_TREE"] + (seesPendingCommit ? [] : ["GIT_INDEX_FILE"])
+    unset = variables.filter { HostEnvironment.value($0) != nil }.flatMap { ["-u", $0] }
+  }
 
   /// The first line of the answer; `nil` if git fails.
   public func line(_ words: String...) -> String? {
@@ -59,8 +65,7 @@ public struct Git: Sendable {
   }
 
   private func answer(to words: [String], variables: [String] = []) throws(Failure) -> [UInt8] {
-    let needsEnv = !variables.isEmpty || Self.unset.contains { HostEnvironment.value($0) != nil }
-    let prefix = needsEnv ? ["env"] + Self.unset + variables : []
+    let prefix = unset.isEmpty && variables.isEmpty ? [] : ["env"] + unset + variables
     let outcome = HostWorkspace.$current.withValue(nil) {
       HostProgram.find("git").map { program in
         Result { () throws(HostError) in

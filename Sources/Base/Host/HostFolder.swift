@@ -282,7 +282,7 @@ public struct HostFolder: ~Copyable, Sendable {
 
   /// The name, when it is a single part.
   private func part(_ name: String, _ operation: String) throws(HostError) -> String {
-    guard !name.isEmpty, name != ".", name != "..", !name.containsByte(where: { $0 == UInt8(ascii: "/") })
+    guard !name.isEmpty, name != ".", name != "..", !name.utf8.contains(where: { $0 == UInt8(ascii: "/") })
     else {
       throw HostError(operation: operation, path: path + "/" + name, errno: linux_EINVAL)
     }

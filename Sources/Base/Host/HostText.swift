@@ -7,7 +7,7 @@ extension String {
   func call<Number>(
     _ operation: String, _ body: (UnsafePointer<CChar>) -> Number
   ) throws(HostError) -> Number {
-    guard !containsByte(where: { $0 == 0 }) else {
+    guard !utf8.contains(where: { $0 == 0 }) else {
       throw HostError(operation: operation, path: self, errno: linux_EINVAL)
     }
     return unsafe withCString { unsafe body($0) }
@@ -17,7 +17,7 @@ extension String {
   func call<Number>(
     _ operation: String, and other: String, _ body: (UnsafePointer<CChar>, UnsafePointer<CChar>) -> Number
   ) throws(HostError) -> Number {
-    guard !containsByte(where: { $0 == 0 }), !other.containsByte(where: { $0 == 0 }) else {
+    guard !utf8.contains(where: { $0 == 0 }), !other.utf8.contains(where: { $0 == 0 }) else {
       throw HostError(operation: operation, path: self, errno: linux_EINVAL)
     }
     return unsafe withCString { first in unsafe other.withCString { unsafe body(first, $0) } }

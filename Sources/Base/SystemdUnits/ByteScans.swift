@@ -1,13 +1,8 @@
+public import Diagnostics
+
 /// Scans of a text's bytes that take the place of the standard library's. Those ask the string for one byte at a time,
 /// and rules scan every value of every unit.
 extension String.UTF8View {
-  /// Whether a byte satisfies a condition.
-  @inlinable public func contains(where isWanted: (UInt8) -> Bool) -> Bool {
-    let bytes = span
-    for index in bytes.indices where isWanted(bytes[index]) { return true }
-    return false
-  }
-
   /// Whether a byte is in the text.
   @inlinable public func contains(_ byte: UInt8) -> Bool { contains { $0 == byte } }
 

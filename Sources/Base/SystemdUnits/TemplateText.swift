@@ -1,3 +1,5 @@
+internal import Diagnostics
+
 /// What a build fills into a text: `@bindir@` of Autoconf, Meson and CMake, `{{ bindir }}`, `{% if … %}` and `<%= … %>`
 /// of others, and what sed and scripts replace, such as `{bindir}/a`, `#BINDIR#` and `PREFIX/bin`.
 public enum TemplateText {

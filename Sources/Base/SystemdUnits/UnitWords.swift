@@ -1,3 +1,5 @@
+internal import Diagnostics
+
 /// Splitting of a value into words, as `extract_first_word` of systemd does it (systemd.syntax(7)
 /// and systemd.service(5), "COMMAND LINES").
 public enum UnitWords {

@@ -103,13 +103,6 @@ extension String {
     guard let slash = utf8.lastIndex(of: UInt8(ascii: "/")) else { return self[...] }
     return self[utf8.index(after: slash)...]
   }
-
-  /// Whether a path is `folder` or lies below it; `folder` has no slash at its end.
-  func isBelow(_ folder: String) -> Bool {
-    guard hasPrefix(folder) else { return false }
-    let rest = utf8.dropFirst(folder.utf8.count)
-    return rest.isEmpty || rest.first == UInt8(ascii: "/")
-  }
 }
 
 extension UnitCase {

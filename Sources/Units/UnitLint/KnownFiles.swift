@@ -50,7 +50,7 @@ public struct KnownFiles: Sendable {
   }
 
   public func mayComeAtBoot(_ path: String) -> Bool {
-    Self.volatile.contains(where: path.isBelow) || created.contains(path)
+    Self.volatile.contains(where: path.isAtOrBelow) || created.contains(path)
   }
 
   /// Folders whose contents no tree at rest shows.

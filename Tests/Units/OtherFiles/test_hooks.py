@@ -58,6 +58,28 @@ class Hooks(LintCase):
         self.assertIn("GR003", output)
         self.assertNotIn("SY001", output)
 
+    def test_a_deletion_that_only_the_commit_stages_is_checked(self):
+        early = SERVICE.format("").replace("Description=Web", "Before=sysinit.target")
+        self.write({"seed.service": early, "seed.service.d/early.conf": "[Unit]\nDefaultDependencies=no\n"})
+        subprocess.run(f"git init --quiet && {COMMIT}", shell=True, cwd=self.top, check=True)
+        hook = self.top / ".git/hooks/pre-commit"
+        hook.write_text(f"#!/bin/sh\nexec {IMAGEGEN} lint --within . --pre-commit\n")
+        hook.chmod(0o755)
+        (self.top / "seed.service.d/early.conf").unlink()
+        result = subprocess.run(
+            COMMIT.removeprefix("git add --all && ") + " --all", shell=True, cwd=self.top, capture_output=True, text=True, check=False)
+        self.assertEqual(result.returncode, 1)
+        self.assertIn("GR003", result.stderr)
+
+    def test_a_repository_that_git_cannot_read_fails_the_hook(self):
+        self.write({"web.service": SERVICE.format("")})
+        subprocess.run(f"git init --quiet && {COMMIT}", shell=True, cwd=self.top, check=True)
+        (self.top / ".git/config").write_text("[broken")
+        result = subprocess.run(
+            [IMAGEGEN, "lint", "--within", ".", "--pre-commit"], cwd=self.top, capture_output=True, text=True, check=False)
+        self.assertEqual(result.returncode, 3)
+        self.assertIn("git cannot list the deleted files", result.stderr)
+
     def test_the_variables_of_a_role_count_for_its_templates(self):
         self.write({"roles/app/templates/web.service.j2": after("{{ earlier }}"), "roles/app/defaults/main.yml": "earlier: graphical.target\n"})
         self.assertIn("ordering cycle", self.run_hook("roles/app/defaults/main.yml", status=1))

@@ -65,7 +65,7 @@ class FalseWarnings(LintCase):
             self.assertEqual([finding["severity"] for finding in self.lint(".") if finding["code"] == "MT001"], [severity])
 
     def test_a_service_that_retries_soon_gets_a_note_about_the_network(self):
-        for lines, expected in (("Restart=always\nRestartSec=5\n", ("GR060", "note")), ("Restart=always\n", ("GR024", "warning")),
+        for lines, expected in (("Restart=always\nRestartSec=5\n", ("GR060", "note")), ("Restart=always\n", ("GR060", "note")),
                                 ("Restart=always\nRestartSec=90\n", ("GR024", "warning")), ("RestartSec=5\n", ("GR024", "warning"))):
             self.write({"web.service": SERVICE.format(lines).replace("Description=Web", "After=network-online.target")})
             self.assertIn(expected, [(finding["code"], finding["severity"]) for finding in self.lint(".")])

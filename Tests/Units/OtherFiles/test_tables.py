@@ -17,8 +17,8 @@ class Tables(LintCase):
                       UNRELATED | {"etc/fstab.media": text, "etc/fstab": "-> fstab.media"}):
             self.assertEqual(self.found(files), ["GR005"], list(files))
 
-    def test_a_table_that_is_no_text_is_left_out(self):
-        self.assertEqual(self.found(UNRELATED | {"etc/fstab": BIND_OF_SHARE.format("bind").encode("utf-16")}), [])
+    def test_a_table_that_is_no_text_fails_the_run(self):
+        self.assertEqual(self.found(UNRELATED | {"etc/fstab": BIND_OF_SHARE.format("bind").encode("utf-16")}), ["SY099"])
         self.assertIn("left out etc/fstab (cannot be read)", self.last_line)
         self.assertEqual(self.codes("etc/fstab"), ["SY099"])
 

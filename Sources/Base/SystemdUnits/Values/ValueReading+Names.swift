@@ -1,3 +1,5 @@
+internal import Diagnostics
+
 extension ValueReading {
   /// Returns whether a text is a signal's number, or its name with or without `SIG` (signal(7)).
   static func isSignal(_ text: Substring) -> Bool {

@@ -356,6 +356,6 @@ public struct NixPrinter {
   }
 
   private mutating func refuseNUL(_ text: String) {
-    if failure == nil, text.containsByte(where: { $0 == 0 }) { failure = origin }
+    if failure == nil, text.utf8.contains(where: { $0 == 0 }) { failure = origin }
   }
 }

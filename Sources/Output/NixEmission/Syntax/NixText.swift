@@ -10,7 +10,7 @@ enum NixText {
   /// Whether it may stand as an attribute or variable without quotes.
   static func isIdentifier(_ text: String) -> Bool {
     guard let first = text.utf8.first, isInitial(first) else { return false }
-    let hasOtherByte = text.containsByte { !isInitial($0) && !(48...57).contains($0) && $0 != 45 && $0 != 39 }
+    let hasOtherByte = text.utf8.contains { !isInitial($0) && !(48...57).contains($0) && $0 != 45 && $0 != 39 }
     return !hasOtherByte && (text.utf8.count > 7 || !keywords.contains(text))
   }
 
@@ -22,7 +22,7 @@ enum NixText {
   /// Writes the inside of `"…"`. Line feeds and carriage returns are escaped as well: unescaped, Nix
   /// reads CR LF as LF.
   static func appendEscaped(_ text: String, to output: inout [UInt8]) {
-    let needsEscapes = text.containsByte {
+    let needsEscapes = text.utf8.contains {
       $0 < 32 || $0 == UInt8(ascii: "\"") || $0 == UInt8(ascii: "\\") || $0 == UInt8(ascii: "$")
     }
     guard needsEscapes else { return output.append(text: text) }

@@ -87,6 +87,16 @@ struct LintCoverage {
         : "name a unit file, or a directory with units")
   }
 
+  /// The errors for an fstab or crypttab that could not be read, without which the graph lacks its mounts.
+  var unreadTables: [Diagnostic] {
+    leftOut.filter { $0.reason == .unreadable }.compactMap { file in
+      guard file.path.pieces(at: "/").last.flatMap(MountTable.init(fileName:)) != nil else { return nil }
+      return Diagnostic(
+        LintRunRules.nothingRead, "\(file.path) cannot be read as text, so its mounts were not checked", at: nil,
+        help: "save it as UTF-8, or run lint as a user who may read it")
+    }
+  }
+
   /// Drop-ins count for the directory of their unit.
   private static func directory(for parent: String) -> [Substring] {
     let parts: [Substring] = parent.split(separator: "/")

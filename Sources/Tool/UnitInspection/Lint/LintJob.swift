@@ -68,6 +68,9 @@ struct LintJob {
       answer.report.add(error)
       if request.task == .writeBaseline { return answer }
     }
+    if focus == nil, !answer.report.hasErrors {
+      for error in answer.coverage.unreadTables { answer.report.add(error) }
+    }
     if request.task == .writeBaseline {
       // An error in a profile hides other findings, which the baseline would lose.
       if !filter.hasProfileErrors {

@@ -16,11 +16,8 @@ extension LintRequest {
       try LintInput(request, reading: request.units, registry: SourceRegistry())
     }
     guard let tree = units.tree else { return (self, try read(self)) }
-    let deletedPaths = try Self.deletedPaths(in: tree)
-    let deleted = Self.units(ofFiles: deletedPaths)
-    // Without its settings, any file of a directory may have new findings.
-    let losesSettings = deletedPaths.contains { $0.pieces(at: "/").last == LintConfiguration.fileName[...] }
-    guard !units.paths.isEmpty || !deleted.isEmpty || losesSettings else { return nil }
+    let deleted = try DeletedFiles(in: tree)
+    guard !units.paths.isEmpty || !deleted.units.isEmpty || deleted.includesSettings else { return nil }
     let takesAllFiles = Self.hookSelectsFiles
     var request = self
     request.units.namesUnnamedFiles = takesAllFiles
@@ -38,9 +35,10 @@ extension LintRequest {
         request.units.paths.append(path)
       }
     }
-    request.units.paths += Self.files(in: input, referringTo: deleted)
+    request.units.paths += deleted.referringFiles(in: input)
     request.units.paths += Self.templates(in: input, filledBy: units.paths)
-    if losesSettings { request.units.paths.append(tree) }
+    // Without its settings, any file of a directory may have new findings.
+    if deleted.includesSettings { request.units.paths.append(tree) }
     if request.units.paths.isEmpty {
       request.units.tree = nil
       return units.hasNodes ? (request, try read(request)) : nil
@@ -49,30 +47,6 @@ extension LintRequest {
     var registry = SourceRegistry()
     let hasSameSettings = try LintSetup(request, &registry).folder == input.setup.folder
     return (request, hasSameSettings ? input : try read(request))
-  }
-
-  /// Returns the files that the last commit has, and the work tree lacks.
-  private static func deletedPaths(in tree: String) throws(CommandFailure) -> [String] {
-    let git = Git(directory: tree)
-    // Before the first commit, and outside a repository, nothing can be deleted.
-    guard git.line("rev-parse", "--quiet", "--verify", "HEAD") != nil else { return [] }
-    do {
-      return try git.records(["diff-index", "--name-only", "--diff-filter=D", "--relative", "-z", "HEAD"])
-    } catch {
-      throw CommandFailure(
-        status: .environment, message: "git cannot list the deleted files: \(error.message)",
-        help: "run `git status` to see what is wrong with the repository")
-    }
-  }
-
-  /// Returns the units that some files are, or whose drop-ins or links they are.
-  private static func units(ofFiles paths: [String]) -> Set<UnitName> {
-    let names = paths.flatMap { $0.pieces(at: "/").suffix(2) }.map { component in
-      let name = String(component)
-      let isDirectory = UnitSearch.isPartOfUnit(name)
-      return isDirectory ? name.pieces(at: ".").dropLast().joined(separator: ".") : name
-    }
-    return Set(names.compactMap { UnitName($0) ?? UnitSourceNames.variant($0)?.unit })
   }
 
   /// Returns the paths of the templates of the Ansible roles whose variables are in some files.
@@ -87,22 +61,6 @@ extension LintRequest {
     return templates.compactMap { input.selection.registry.path(of: $0.source) }.filter { path in
       directories.contains(where: UnitPlaces.place(of: path).hasPrefix)
     }
-  }
-
-  /// Returns the paths of the files that belong to some units, start them or name them.
-  private static func files(in input: LintInput, referringTo units: Set<UnitName>) -> [String] {
-    guard !units.isEmpty else { return [] }
-    let entries = input.selection.hosts.flatMap { host in
-      host.files.entries.filter { host.files.asked?.contains($0.source) ?? true }
-    }
-    let referring = entries.filter { entry in
-      units.contains { unit in
-        if entry.path.hasPrefix(unit.withoutType + ".") || entry.path.hasSuffix("/\(unit)") { return true }
-        guard case .file(let bytes) = entry.content else { return false }
-        return String(decoding: bytes, as: UTF8.self).has(words: unit.description)
-      }
-    }
-    return Set(referring.compactMap { input.selection.registry.path(of: $0.source) }).sorted()
   }
 
   /// Returns the files that are linted or give them names, the settings, and the files that are left out although they are named like units.

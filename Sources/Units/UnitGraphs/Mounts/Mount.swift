@@ -67,8 +67,6 @@ extension String {
   /// The same absolute path without empty components and `.`.
   var simplifiedPath: String { "/" + pieces(at: "/").filter { $0 != "." }.joined(separator: "/") }
 
-  func isAtOrBelow(_ directory: String) -> Bool { self == directory || hasPrefix(directory + "/") }
-
   /// Returns the name of the unit for this path, or `nil` if it has none.
   func unitName(_ type: UnitType) -> String? { UnitName(path: self, type: type)?.description }
 

@@ -144,7 +144,7 @@ enum AssignedValues {
         let isOwn =
           ["PYTHONPATH", "PERL5LIB"].contains(name) && !parts.contains(where: \.isEmpty)
           && directory.hasPrefix("/")
-          && !["/tmp", "/var/tmp", "/dev/shm"].contains(where: directory.isBelow)
+          && !["/tmp", "/var/tmp", "/dev/shm"].contains(where: directory.isAtOrBelow)
         guard !isOwn else { continue }
         report.add(
           item.atValue(

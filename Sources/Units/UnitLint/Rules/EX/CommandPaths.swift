@@ -50,7 +50,7 @@ enum CommandPaths {
     misspelt, traits: [.restsOnKeptWords],
     .command { item, report in
       let program = item.command.program
-      guard program.hasPrefix("/u"), !program.isBelow("/usr/bin") else { return }
+      guard program.hasPrefix("/u"), !program.isAtOrBelow("/usr/bin") else { return }
       let parts = program.split(separator: "/").map(String.init)
       guard parts.count > 2, let meant = meant(parts[0], parts[1]) else { return }
       report.add(

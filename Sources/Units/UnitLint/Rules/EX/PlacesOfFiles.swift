@@ -108,9 +108,9 @@ enum PlacesOfFiles {
   static let exposedRule = UnitRule(
     exposed,
     .settings(of: [.pidFile]) { item, report in
-      if let user = item.unit.value(.user), item.setting.value.isBelow("/home/" + user) { return }
+      if let user = item.unit.value(.user), item.setting.value.isAtOrBelow("/home/" + user) { return }
       let folders = ["/home", "/dev/shm"] + (item.owner.isOn(.privateTmp) ? [] : ["/tmp", "/var/tmp"])
-      guard folders.contains(where: item.setting.value.isBelow) else { return }
+      guard folders.contains(where: item.setting.value.isAtOrBelow) else { return }
       report.add(
         item.atValue(
           exposed, "other users can write there",
@@ -126,7 +126,7 @@ enum PlacesOfFiles {
       guard run.first == "run", run.count > 2, let folder = run.dropFirst().first, !folder.contains("%"),
         !item.context.settings.files.created.contains("/run/\(folder)"),
         !ServiceDirectories.paths(of: item.unit).contains(where: {
-          $0.isBelow("/run/\(folder)") || $0.contains("%")
+          $0.isAtOrBelow("/run/\(folder)") || $0.contains("%")
         })
       else { return }
       report.add(

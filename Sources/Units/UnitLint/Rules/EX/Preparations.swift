@@ -93,7 +93,7 @@ enum Preparations {
       }
       if !item.isPrivileged, !item.unit.flag(.permissionsStartOnly, false),
         let word = item.arguments.first(where: {
-          needed.contains($0.text) && !own.contains(where: $0.text.isBelow)
+          needed.contains($0.text) && !own.contains(where: $0.text.isAtOrBelow)
         })
       {
         let made: String? = ServiceDirectories.directive(for: word.text).map { "set \($0.name)=\($0.value)" }
@@ -104,7 +104,7 @@ enum Preparations {
       }
       guard
         let word = item.arguments.first(where: { word in
-          word.text.utf8.first == UInt8(ascii: "/") && !own.contains(where: word.text.isBelow)
+          word.text.utf8.first == UInt8(ascii: "/") && !own.contains(where: word.text.isAtOrBelow)
         }), let made = ServiceDirectories.directive(for: word.text)
       else { return }
       var isForbidden = false

@@ -111,7 +111,7 @@ extension UnitCase {
       }
       guard setting.kind == .condition else { continue }
       let value = setting.value.drop { $0 == "|" || $0 == "!" }
-      if value == path || path.isBelow(String(value)) { return true }
+      if value == path || path.isAtOrBelow(String(value)) { return true }
     }
     return isBelowMount(path)
   }

@@ -33,13 +33,13 @@ enum RootDirectories {
         return
       }
       let folder = root.hasSuffix("/") ? String(root.dropLast()) : root
-      for (setting, command) in item.confinedCommands where command.program.isBelow(folder) {
+      for (setting, command) in item.confinedCommands where command.program.isAtOrBelow(folder) {
         report.add(
           item.finding(
             twice, "systemd looks for '\(command.program)' inside \(folder)", at: setting,
             help: "write \(command.program.dropFirst(folder.utf8.count))"))
       }
-      if let index = item.unit.index(of: .workingDirectory), item.unit.settings[index].value.isBelow(folder) {
+      if let index = item.unit.index(of: .workingDirectory), item.unit.settings[index].value.isAtOrBelow(folder) {
         report.add(
           item.finding(
             twice, "systemd looks for '\(item.unit.settings[index].value)' inside \(folder)", at: index,

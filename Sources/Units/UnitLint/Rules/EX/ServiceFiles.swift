@@ -144,7 +144,7 @@ enum ServiceFiles {
   private static func isRemoved(_ path: String, _ item: CommandCase) -> Bool {
     let unit = item.unit
     let hasOwnTmp = item.owner.isOn(.privateTmp) || unit.flag(.dynamicUser, false)
-    return hasOwnTmp && (path.isBelow("/tmp") || path.isBelow("/var/tmp")) || !unit.hasFile
+    return hasOwnTmp && (path.isAtOrBelow("/tmp") || path.isAtOrBelow("/var/tmp")) || !unit.hasFile
       || [.execStop, .execStopPost, .temporaryFileSystem].contains(where: unit.has)
       || unit.value(.type) == "oneshot" && !item.owner.restarts
       || path.contains("/run/") && unit.has(.runtimeDirectory)

@@ -148,8 +148,8 @@ enum Wrappers {
     .command { item, report in
       let isService = item.program == "service" && item.arguments.count > 1
       guard
-        isService || item.command.program.isBelow("/etc/init.d")
-          || item.arguments.first?.text.isBelow("/etc/init.d") == true
+        isService || item.command.program.isAtOrBelow("/etc/init.d")
+          || item.arguments.first?.text.isAtOrBelow("/etc/init.d") == true
             && CommandCase.shells.contains(item.program)
       else { return }
       report.add(

@@ -24,7 +24,10 @@ enum NetworkOnline {
   static let leftToRestarts: Rule = Rule(
     "GR060", "network-online-left-to-restarts", .note,
     finds: "After=network-online.target without Wants= in a service that restarts soon after a failure.",
-    why: "The service may start before the network. It then fails and restarts until the network is there.",
+    why: """
+      The service may start before the network. Most daemons only listen, and the others restart until the network \
+      is there or they reach their limit of starts.
+      """,
     example: "[Unit]\nAfter=network-online.target\n" + restarting,
     instead: "[Unit]\nWants=network-online.target\nAfter=network-online.target\n" + restarting)
 
@@ -125,11 +128,9 @@ extension UnitCase {
     unit.names(at: setting).contains(other)
   }
 
-  /// Whether a service tries again within half a minute, and slowly enough for the default limit of starts.
+  /// Whether a service tries again within half a minute.
   fileprivate var retriesSoon: Bool {
-    ["always", "on-failure"].contains(unit.value(.restart) ?? "no")
-      && (3...30).contains(seconds(.restartSec, 0.1))
-      && !unit.settings.contains { $0.name.hasPrefix("StartLimit") && $0.value != "0" }
+    ["always", "on-failure"].contains(unit.value(.restart) ?? "no") && seconds(.restartSec, 0.1) <= 30
   }
 
   /// Whether the unit needs no network itself, since it only starts another.

@@ -37,7 +37,7 @@ enum MarkerFiles {
         guard values.contains(where: { $0.contains(path) || $0.contains("/" + name(of: path)) }) else {
           // One of several conditions is no marker, as a rule.
           // One in /etc is an administrator's switch.
-          if markers.count == 1, !path.isBelow("/etc") {
+          if markers.count == 1, !path.isAtOrBelow("/etc") {
             report.add(
               item.finding(
                 rule, "no command creates \(path), so the unit runs at every boot", at: index,

@@ -216,5 +216,5 @@ enum IneffectiveSandbox {
 
 extension String {
   /// Whether a path is another or lies below it; `/` has everything below.
-  fileprivate func isBelowPath(_ folder: String) -> Bool { folder == "/" || isBelow(folder) }
+  fileprivate func isBelowPath(_ folder: String) -> Bool { folder == "/" || isAtOrBelow(folder) }
 }

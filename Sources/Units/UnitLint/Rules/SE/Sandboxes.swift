@@ -68,8 +68,8 @@ enum Sandboxes {
       func check(_ path: String, _ setting: Int, _ what: String) {
         guard path.utf8.first == UInt8(ascii: "/"), !path.utf8.contains(UInt8(ascii: "%")),
           !path.utf8.contains(UInt8(ascii: "$")), path.utf8.count > 1,
-          closed.contains(where: { $0 == "/" || path.isBelow($0) }),
-          !open.contains(where: { path.isBelow($0) || $0.isBelow(path) || $0.contains("%") })
+          closed.contains(where: { $0 == "/" || path.isAtOrBelow($0) }),
+          !open.contains(where: { path.isAtOrBelow($0) || $0.isAtOrBelow(path) || $0.contains("%") })
         else { return }
         report.add(
           item.finding(
@@ -178,7 +178,7 @@ private struct Uses {
     takeHome(item, commands)
     takeWritablePaths(item)
     if item.unit.flag(.privateDevices, false) {
-      for (index, word) in item.words(.deviceAllow) where word.isBelow("/dev") {
+      for (index, word) in item.words(.deviceAllow) where word.isAtOrBelow("/dev") {
         let pseudo = ["null", "zero", "full", "random", "urandom", "tty", "ptmx", "pts"]
         guard !pseudo.contains(String(word.lastPathPart)) else { continue }
         found.append(
@@ -231,7 +231,7 @@ private struct Uses {
       !item.unit.has(.bindPaths), !item.unit.has(.bindReadOnlyPaths)
     else { return }
     let homes: [String] = ProtectedPaths.homes
-    for (setting, command) in commands where homes.contains(where: command.program.isBelow) {
+    for (setting, command) in commands where homes.contains(where: command.program.isAtOrBelow) {
       found.append(
         (
           setting, "ProtectHome=\(value) hides \(command.program)",
@@ -240,7 +240,7 @@ private struct Uses {
     }
     if let index = item.unit.index(of: .workingDirectory) {
       let path = item.unit.settings[index].value
-      if homes.contains(where: path.isBelow) {
+      if homes.contains(where: path.isAtOrBelow) {
         found.append(
           (index, "ProtectHome=\(value) hides \(path)", "use StateDirectory=, or remove ProtectHome="))
       }
@@ -253,8 +253,8 @@ private struct Uses {
     let hasBinds: Bool = item.unit.has(.bindPaths) || item.unit.has(.bindReadOnlyPaths)
     for (index, written, isOptional) in item.paths(.readWritePaths) {
       let path: String = ProtectedPaths.plain(written)
-      let isHome: Bool = ProtectedPaths.homes.contains(where: path.isBelow)
-      if let setting = protections.first(where: { $0.hidden.contains(where: path.isBelow) })?.setting {
+      let isHome: Bool = ProtectedPaths.homes.contains(where: path.isAtOrBelow)
+      if let setting = protections.first(where: { $0.hidden.contains(where: path.isAtOrBelow) })?.setting {
         guard !isOptional, !(isHome && hasBinds) else { continue }
         found.append(
           (

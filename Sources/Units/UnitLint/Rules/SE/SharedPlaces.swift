@@ -61,7 +61,7 @@ enum SharedPlaces {
     socket,
     .settings(of: [.listenStream, .listenDatagram, .listenSequentialPacket, .listenFIFO]) { item, report in
       let path = item.setting.value
-      guard path.isBelow("/tmp") || path.isBelow("/var/tmp"), !path.hasPrefix("/tmp/.") else { return }
+      guard path.isAtOrBelow("/tmp") || path.isAtOrBelow("/var/tmp"), !path.hasPrefix("/tmp/.") else { return }
       // The boot creates it before anybody can log in.
       if !item.context.isUser, item.owner.lists("sockets.target", in: .wantedBy) { return }
       report.add(item.atValue(socket, "another user can create this name first", help: "move it to /run"))
@@ -72,9 +72,9 @@ enum SharedPlaces {
     .settings(of: [.standardOutput, .standardError]) { item, report in
       guard let colon = item.setting.value.firstIndex(of: ":") else { return }
       let path = String(item.setting.value[item.setting.value.index(after: colon)...])
-      guard ["/tmp", "/var/tmp", "/home", "/dev/shm"].contains(where: path.isBelow) else { return }
+      guard ["/tmp", "/var/tmp", "/home", "/dev/shm"].contains(where: path.isAtOrBelow) else { return }
       let isOfSystem = item.owner.isOfSystemManager
-      guard isOfSystem || !path.isBelow("/home") else { return }
+      guard isOfSystem || !path.isAtOrBelow("/home") else { return }
       report.add(
         item.atValue(
           output,

@@ -60,7 +60,7 @@ enum ParentComponents {
   private static func hasConsecutiveDots(_ text: String) -> Bool {
     let dot = UInt8(ascii: ".")
     var previous: UInt8 = 0
-    return text.containsByte { byte in
+    return text.utf8.contains { byte in
       defer { previous = byte }
       return byte == dot && previous == dot
     }

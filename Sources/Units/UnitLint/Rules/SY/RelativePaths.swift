@@ -105,7 +105,7 @@ enum AbsoluteDirectories {
               $0.elementsEqual("..".utf8)
             })
         else { continue }
-        let rest = word.text.isBelow(base) ? String(word.text.dropFirst(base.utf8.count + 1)) : ""
+        let rest = word.text.isAtOrBelow(base) ? String(word.text.dropFirst(base.utf8.count + 1)) : ""
         let isPlain = !rest.isEmpty && !rest.contains("..") && !word.isQuoted
         report.add(
           item.atValue(
@@ -138,7 +138,7 @@ enum ServiceDirectories {
   /// The directive that makes a folder at a path, with the name to give it.
   static func directive(for path: String) -> (name: String, value: String)? {
     for key in keys where key != .configurationDirectory {
-      guard let base = base(of: key), path.isBelow(base), path.utf8.count > base.utf8.count + 1 else {
+      guard let base = base(of: key), path.isAtOrBelow(base), path.utf8.count > base.utf8.count + 1 else {
         continue
       }
       return (key.rawValue, String(path.dropFirst(base.utf8.count + 1)))
