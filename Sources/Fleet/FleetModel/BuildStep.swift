@@ -33,6 +33,8 @@ public struct BuildStep: Sendable {
   public var inputs: SHA256Digest
   /// What it gets, in place of running a command. `output` is then that source as the profile has it.
   public var image: ContainerSource?
+  /// What it downloads, in place of running a command. `output` is then the URL.
+  public private(set) var download: Download?
 
   public init(
     command: [String], output: Sourced<String>, excluded: [String], usesAgent: Bool, directory: String,
@@ -50,9 +52,21 @@ public struct BuildStep: Sendable {
     self.image = image
   }
 
+  /// - Parameter excluded: Names in the archive that nodes do not get.
+  public init(fetching download: Download, excluded: [String]) {
+    self.init(
+      command: [download.keptDirectory], output: download.url, excluded: excluded, usesAgent: false, directory: "/",
+      inputs: download.digest.value)
+    self.download = download
+  }
+
+  /// Whether it runs a command of the profile's.
+  public var runsCommand: Bool { image == nil && download == nil }
+
   /// What it makes, for messages.
   public var subject: String {
-    switch image {
+    if let download { return "download \(download.fileName)" }
+    return switch image {
     case nil: "output \(output.value)"
     case .dockerfile(let name, _)?: "the image of \(name)"
     case .registry?, .archive?: "image \(output.value)"
@@ -73,6 +87,13 @@ extension Node {
   public var unbuiltStep: BuildStep? {
     services.flatMap(\.programs).filter { $0.payload == nil }.compactMap(\.build).first
       ?? services.flatMap(\.directories).filter { $0.content == nil }.compactMap(\.build).first
+      ?? (target.isNixOS ? nil : services.flatMap(\.downloads).first { $0.content == nil }?.step)
+  }
+
+  /// Whether one of its outputs has the results of its build steps in it.
+  public var shipsResultsOfSteps: Bool {
+    outputs.contains(.bundle)
+      || outputs.contains(.nixos) && services.contains { $0.programs.contains { $0.build?.download != nil } }
   }
 }
 

@@ -21,6 +21,8 @@ public struct ConfigurationFile: Sendable {
     case toml(ConfigurationValue)
     /// JSON (RFC 8259).
     case json(ConfigurationValue)
+    /// YAML, with the values that JSON has.
+    case yaml(ConfigurationValue)
     /// Lines `NAME=value` for EnvironmentFile=.
     case environment([EnvironmentEntry])
     /// This text.
@@ -37,6 +39,8 @@ public struct ConfigurationFile: Sendable {
   public var mode: Sourced<FileMode>
   /// Its owner.
   public var owner: Sourced<AccountName>
+  /// Its group, or `nil` for that of its owner.
+  public var group: Sourced<AccountName>?
 
   /// Whether a change restarts a service that reloads for others.
   public var restarts: Bool = false

@@ -335,7 +335,7 @@ public struct NodeEntry: Sendable {
   /// Who decides which callers reach its ports.
   public var firewall: FirewallMode = .disabled
   /// Whether its services' ports are open to those alone whom `from` names.
-  public var hasFirewall: Bool { firewall == .enabled }
+  public var hasFirewall: Bool { firewall.isEnforced }
   /// Whether it runs NixOS.
   public var isNixOS: Bool = false
   /// All Ethernet addresses.

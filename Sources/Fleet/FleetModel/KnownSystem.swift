@@ -57,6 +57,11 @@ public struct KnownSystem: Hashable, Sendable {
   public static let nixos = KnownSystem(
     id: "nixos", version: nil, title: "NixOS", systemdVersion: 258, apt: nil, installsItself: false)
 
+  /// The code names of the releases of Debian and Ubuntu for which repositories are likely to be written.
+  public static let codeNames: Set<String> = Set(all.compactMap(\.apt?.suite)).union([
+    "stretch", "buster", "bullseye", "forky", "xenial", "bionic", "focal",
+  ])
+
   /// The row of a target's system.
   public static func of(_ system: Target.System) -> KnownSystem? {
     switch system {

@@ -20,6 +20,6 @@ public struct LoginKey: Sendable {
 }
 
 extension Access {
-  /// The lines of all keys that may log in, as whichever user.
+  /// The lines of the keys that may become root. Boot images and installers admit these, and not those of `users`.
   public var allKeys: [Sourced<String>] { authorizedKeys + admins.flatMap(\.keys) }
 }

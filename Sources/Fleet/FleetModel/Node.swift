@@ -79,6 +79,8 @@ public struct Node: Sendable {
   @Indirect public var hasNetworkFiles = Sourced(false, .standard("node.networkd"))
   /// What the profile says of the firewall.
   @Indirect public var firewall: Sourced<FirewallMode>?
+  /// Its time zone, such as `Europe/Berlin`, or `nil` if the profile leaves that to the system.
+  @Indirect public var timeZone: Sourced<String>?
   /// What it is known by and boots where it boots from the network.
   @Indirect public var netboot = Netboot()
   /// Its BMC; `nil` where the profile gives no address of one.
@@ -117,7 +119,7 @@ public struct Node: Sendable {
 
   /// Whether only those whom `from` names reach the services' ports.
   public var hasFirewall: Sourced<Bool> {
-    firewall?.map { $0 == .enabled }
+    firewall?.map(\.isEnforced)
       ?? Sourced(target.isNixOS, .standard(target.isNixOS ? "nixos.firewall" : "node.firewall"))
   }
 
@@ -147,7 +149,8 @@ public struct Node: Sendable {
     let secure: [Sourced<String>] = repositories.filter { $0.url.value.hasPrefix("https:") }.map {
       $0.url.map { _ in "ca-certificates" }
     }
-    return (packages + services.flatMap(\.packages) + secure).filter { seen.insert($0.value).inserted }
+    let zones = target.hasApt ? timeZone.map { [$0.map { _ in "tzdata" }] } ?? [] : []
+    return (packages + services.flatMap(\.packages) + secure + zones).filter { seen.insert($0.value).inserted }
   }
 
   /// The packages that apt may remove: its own, then those of its services.
@@ -169,6 +172,7 @@ public struct Node: Sendable {
     guard target.hasApt else { return [] }
     var keys: [AccountName: Admin] = [:]
     for admin in [Admin(name: access.user, keys: access.authorizedKeys)] + access.admins
+      + access.users.map(\.login)
     where !admin.keys.isEmpty {
       keys[admin.name.value, default: Admin(name: admin.name, keys: [])].keys += admin.keys
     }
@@ -432,6 +436,8 @@ public struct Access: Sendable {
   public var authorizedKeys: [Sourced<String>]
   /// People with an account and sudo, in order of name.
   public var admins: [Admin] = []
+  /// People with an account and without sudo, in order of name.
+  public var users: [Person] = []
   /// Root's password at the console, where it has one.
   public var consolePassword: ConsolePassword?
 

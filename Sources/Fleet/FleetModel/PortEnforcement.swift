@@ -40,6 +40,14 @@ extension Port {
     }
   }
 
+  /// The services whose nodes `from` admits.
+  public var admittedServices: [Sourced<Name>] {
+    scopes.compactMap { scope in
+      guard case .nodes(let service) = scope.value else { return nil }
+      return Sourced(service, scope.origin)
+    }
+  }
+
   /// Returns whether an address or a prefix in `from` covers an address.
   public func hasSource(containing address: IPAddress) -> Bool {
     sources.contains { $0.value.contains(address) }

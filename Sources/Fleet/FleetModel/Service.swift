@@ -77,6 +77,10 @@ public struct Service: Sendable {
   public var files: [ConfigurationFile]
   /// Those of its `files` that are directories, in order of name.
   public var directories: [ServiceDirectory] = []
+  /// Those of its `files` that have a `url`, and are not among `directories`.
+  public var downloads: [DownloadedFile] = []
+  /// Those of its `files` that have no content, in order of name.
+  public var pathEntries: [PathEntry] = []
   /// How its health shows.
   @Indirect public var health: Health
   /// How it joins its cluster.
@@ -431,6 +435,8 @@ public struct Port: Sendable {
     case clients
     /// The hosts with these addresses.
     case source(AddressBlock)
+    /// The nodes that run a service. A resolved node also has their addresses among the port's sources.
+    case nodes(of: Name)
 
     /// The scopes that a profile names with a word.
     public static let named: [Scope] = [.local, .peers, .clients]
@@ -449,6 +455,7 @@ public struct Port: Sendable {
       case .peers: "peers"
       case .clients: "clients"
       case .source(let block): block.shortDescription
+      case .nodes(let service): "{each: \(service)}"
       }
     }
   }

@@ -5,7 +5,7 @@ public enum FleetRules {
   /// All of them, in order of code.
   public static let all: [Rule] = [
     duplicateNode, duplicateHostName, duplicateMAC, duplicateHostID, duplicateMachine, portOwnedTwice,
-    unknownMember, unfitForDistribution, idleRestore,
+    unknownMember, unfitForDistribution, PeopleCheck.rule, PathEntryCheck.rule, idleRestore,
     requirementMissing, duplicateBMC,
     serviceCycle, evenGroup, smallGroup, memberWithoutService, peersDisagree, joiningPeer, unknownLeader,
     postureDiffers, duplicateAddress, addressOutside, addressReserved, documentationAddress,

@@ -11,6 +11,8 @@ public enum NodeCheck {
     report.merge(directories(of: node))
     guard node.ownConfiguration == nil else { return report }
     report.merge(DistributionCheck.report(on: node))
+    report.merge(PeopleCheck.report(on: node))
+    report.merge(PathEntryCheck.report(on: node))
     report.merge(ContainerCheck.report(on: node))
     report.merge(OpenPortCheck.report(on: node))
     report.merge(PortSourceCheck.report(on: node))

@@ -80,8 +80,9 @@ public struct DescriptionChange: Sendable {
   private var accessEffects: [Effect] {
     let change = AccessChange(from: former.release, to: next.release)
     let logins = AccessChange.phrases(
-      granted: change.grantedLogins.map(\.description), revoked: change.revokedLogins.map(\.description))
-    return ([change.ports.meaning].compactMap(\.self) + logins.map { ChangeMeaning(.port, $0) }).map {
+      granted: change.grantedLogins, revoked: change.revokedLogins)
+    let phrases = [change.otherPorts].compactMap(\.self) + logins
+    return ([change.ports.meaning].compactMap(\.self) + phrases.map { ChangeMeaning(.port, $0) }).map {
       Effect($0, files: OutputFile.releaseDescriptions)
     }
   }

@@ -5,7 +5,7 @@ public enum ShippingRules {
   /// All of them, in order of code.
   public static let all: [Rule] = [
     missing, outside, secret, untracked, noCommit, futureCommit, privateFile, notBuilt, failedBuild,
-    foreignOutput, keptFiles, unfitImage, lostVolume,
+    failedDownload, foreignOutput, keptFiles, unfitImage, lostVolume,
   ]
 
   public static let missing: Rule = .init(
@@ -70,6 +70,12 @@ public enum ShippingRules {
     example: "program: {server: {source: ../.., build: {command: [make], output: server}}}  # after an edit",
     instead: "imagegen build  # then the same profile",
     ignoreWhen: "You only want to check the profiles, as in a fresh clone.")
+  public static let failedDownload: Rule = Rule(
+    "FL138", "download-refused",
+    finds: "A download with another digest than its `sha256`, or an archive that is damaged, too large or leads out of its directory.",
+    why: "Nodes would get something else than the profile names.",
+    example: "sha256: 22b91f68…  # of the former version", instead: "sha256: 6809dd0b…  # as its makers publish it")
+
   public static let failedBuild: Rule = Rule(
     "FL088", "build-step-failed",
     finds: "A build step that fails, that does not leave its output, or whose inputs change while it runs.",

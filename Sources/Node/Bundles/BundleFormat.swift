@@ -17,9 +17,11 @@ public enum BundleFormat {
   public static let strictIdentifier: String = "imagegen.bundle/4"
   /// The same for one with `NixOSRequirements`, peers that name their group, a range of ports or an unmanaged address.
   public static let nixOSIdentifier: String = "imagegen.bundle/5"
+  /// The same for one with a `HostBaseline`, or with a file that names its group.
+  public static let baselineIdentifier: String = "imagegen.bundle/6"
   /// All that this version reads.
   public static let identifiers: [String] = [
-    identifier, treeIdentifier, restoreIdentifier, strictIdentifier, nixOSIdentifier,
+    identifier, treeIdentifier, restoreIdentifier, strictIdentifier, nixOSIdentifier, baselineIdentifier,
   ]
   /// Name of the second member: what is installed and what it needs.
   public static let manifestName = "manifest.json"

@@ -65,8 +65,10 @@ public struct BundleManifest: Sendable {
     public var fileClass: FileClass
     /// Permission bits.
     public var mode: UInt16
-    /// Its owner; the group is the owner's of the same name.
+    /// Its owner.
     public var owner: String
+    /// Its group, or `nil` for the owner's primary group.
+    public var group: String?
     /// Bytes.
     public var size: Int
     /// Of its content: names the blob.
@@ -401,6 +403,7 @@ public struct BundleManifest: Sendable {
   /// In any order.
   public var attestations: [Attestation] = []
   public var host: HostChanges = HostChanges()
+  public var baseline: HostBaseline = HostBaseline()
   /// What the system of a NixOS node must have.
   public var nixOSRequirements: NixOSRequirements?
 

@@ -6,7 +6,7 @@ public struct FileRecipe: Hashable, Sendable {
   public enum Quoting: String, Sendable {
     /// Anywhere in a line.
     case text
-    /// Between the quotation marks of a string of JSON or TOML.
+    /// Between the quotation marks of a string of JSON, YAML or TOML.
     case string
     /// Between those of a variable, for systemd and for shells.
     case variable
@@ -37,6 +37,8 @@ public struct FileRecipe: Hashable, Sendable {
   }
 
   public let owner: String
+  /// The file's group, or `nil` for the owner's primary group.
+  public var group: String?
   public let mode: UInt16
   public let quoting: Quoting
   public let parts: [Part]
@@ -65,7 +67,7 @@ public struct FileRecipe: Hashable, Sendable {
     }
     return JSONValue.object([
       "owner": .string(owner), "mode": .string(String(mode, radix: 8)), "quoting": .string(quoting.rawValue),
-      "keep": .strings(keep), "parts": .array(list),
+      "group": group.map { .string($0) }, "keep": .strings(keep), "parts": .array(list),
     ]).pretty
   }
 
@@ -92,6 +94,7 @@ public struct FileRecipe: Hashable, Sendable {
       parts.append(.secret(secret))
     }
     self.init(owner: owner, mode: mode, quoting: quoting, parts: parts, keep: json.texts("keep"))
+    group = json["group"]?.text
   }
 
   /// The file's content.

@@ -27,6 +27,8 @@ public struct InstallerStatus: Hashable, Sendable {
   public var groups: [Group] = []
   /// Kernel settings of the active release that are not in effect, now or after a boot.
   public var lostSettings: [LostSetting] = []
+  /// The programs that listen beyond loopback on ports that the active release's firewall leaves open and no service declares.
+  public var undeclaredListeners: [Listener] = []
   /// The absolute paths of the directories that the services of the active release write to.
   public var directories: [String]?
   public var keys: Keys?
@@ -48,6 +50,7 @@ public struct InstallerStatus: Hashable, Sendable {
       "certificates": active.map { _ in .array(certificates.map { $0.json }) },
       "groups": active.map { _ in .array(groups.map { $0.json }) }, "keys": keys?.json,
       "lastRun": lastRun?.json, "directories": directories.map { .strings($0) },
+      "undeclaredListeners": undeclaredListeners.isEmpty ? nil : .array(undeclaredListeners.map { $0.json }),
       "lostSettings": lostSettings.isEmpty ? nil : .array(lostSettings.map { $0.json }),
     ])
   }
@@ -72,6 +75,7 @@ public struct InstallerStatus: Hashable, Sendable {
     certificates = json["certificates"]?.elements?.map { Certificate($0) } ?? []
     groups = json["groups"]?.elements?.map { Group($0) } ?? []
     lostSettings = json["lostSettings"]?.elements?.map { LostSetting($0) } ?? []
+    undeclaredListeners = json["undeclaredListeners"]?.elements?.map { Listener($0) } ?? []
     directories = json["directories"].map { _ in json.texts("directories") }
     keys = json["keys"].map { Keys($0) }
     lastRun = json["lastRun"].map { Run($0) }

@@ -27,6 +27,7 @@ extension BundleManifest {
 
   /// The earliest format that can hold it.
   public var format: String {
+    if baseline.json != nil || files.contains(where: { $0.group != nil }) { return BundleFormat.baselineIdentifier }
     let hasExtendedPorts = ports.contains { $0.lastNumber != nil || $0.isAddressUnmanaged }
     if nixOSRequirements != nil || peers.contains(where: { $0.group != nil }) || hasExtendedPorts {
       return BundleFormat.nixOSIdentifier
@@ -70,6 +71,7 @@ extension BundleManifest {
       "secrets": .array(ordered(secrets) { $0.path }.map { $0.json }),
       "units": .array(ordered(units) { $0.name }.map { $0.json }),
       "host": host.json,
+      "baseline": baseline.json,
       "activation": .object(["mode": .string(formsQuorum ? "quorum-forming" : "rolling")]),
       "attest": .array(ordered(attestations) { $0.name }.map { $0.json }),
       "builder": .object(["tool": .string("imagegen"), "version": .string(toolVersion)]),
@@ -194,7 +196,8 @@ extension BundleManifest.File {
     }
     return .object([
       "path": .string(path), "type": .string("file"), "class": .string(fileClass.rawValue),
-      "mode": .string(octal(mode)), "user": .string(owner), "group": .string(owner),
+      "mode": .string(octal(mode)), "user": .string(owner), "group": .string(group ?? owner),
+      "named_group": group == nil ? nil : .bool(true),
       "size": .integer(size), "sha256": .string(digest.description),
       "blob": .string(BundleLayout.blobName(digest)), "enc": .string(isCompressed ? "zstd" : "raw"),
       "body_sha256": body.map { .string($0.description) }, "csize": isCompressed ? .integer(storedSize) : nil,

@@ -35,6 +35,7 @@ extension BundleManifest {
     }
     try readRequirements(requires)
     if manifest.value["host"] != nil { host = try HostChanges(try manifest.object("host")) }
+    if let value = manifest.value["baseline"] { baseline = try HostBaseline(value) }
     guard try encoded() == bytes else { throw .notCanonical }
   }
 
@@ -114,6 +115,7 @@ extension BundleManifest {
       size: try row.count("size"), digest: try row.digest("sha256"),
       encoding: isCompressed ? .zstd(size: try row.count("csize")) : .raw)
     if row.value["body_sha256"] != nil { file.body = try row.digest("body_sha256") }
+    if row.value["named_group"] != nil { file.group = try row.text("group") }
     return file
   }
 

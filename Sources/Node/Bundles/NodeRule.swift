@@ -57,6 +57,8 @@ public enum NodeRule: String, CaseIterable, Sendable {
   case lackingData = "ND065"
   case occupiedData = "ND066"
   case managedByNixOS = "ND067"
+  case cutOffListener = "ND068"
+  case unfitAccount = "ND069"
 
   /// The status that the installer ends with where the rule refuses.
   public var code: ExitCode {
@@ -67,9 +69,9 @@ public enum NodeRule: String, CaseIterable, Sendable {
     case .digest: .digest
     case .node, .processor, .system, .managedByNixOS: .wrongNode
     case .loader, .library, .symbols, .librarySearch: .elf
-    case .command, .account, .kernel, .package: .missingFeature
+    case .command, .account, .kernel, .package, .unfitAccount: .missingFeature
     case .bytes, .inodes, .mountOptions, .memory: .space
-    case .port, .address: .port
+    case .port, .address, .cutOffListener: .port
     case .droppedPort: .rolledBack
     case .unitText, .requiredUnit, .foreignUnit, .mask, .unitProgram, .environmentFile, .variable,
       .unitAccount, .loadedCode, .orderingCycle:
@@ -91,7 +93,7 @@ public enum NodeRule: String, CaseIterable, Sendable {
   public var isWaivable: Bool {
     switch self {
     case .address, .clockSource, .peerName, .quorum, .otherSet, .foreignFile, .edit, .diskLayout, .memory,
-      .oneWay, .formerKey, .firstKey, .foreignData, .occupiedData:
+      .oneWay, .formerKey, .firstKey, .foreignData, .occupiedData, .cutOffListener:
       true
     default: false
     }

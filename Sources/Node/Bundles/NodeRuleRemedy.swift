@@ -31,7 +31,7 @@ extension NodeRule {
       .command, .account, .kernel, .bytes, .inodes, .mountOptions, .port, .address, .unitText, .requiredUnit,
       .foreignUnit, .mask, .unitProgram, .environmentFile, .variable, .unitAccount, .loadedCode, .validity,
       .secretMode, .clockSource, .date, .peerName, .quorum, .otherSet, .ownFolder, .diskLayout,
-      .orderingCycle, .droppedPort,
+      .orderingCycle, .droppedPort, .cutOffListener, .unfitAccount,
       .memory, .package, .oneWay, .unfitSecret, .formerKey, .firstKey, .foreignData, .managedByNixOS:
       .asTold
     }

@@ -72,7 +72,7 @@ public struct ReleaseChange {
     var changed: [String] = []
     for file in new.files {
       if let former = before.removeValue(forKey: file.path), former.mode == file.mode,
-        former.owner == file.owner
+        former.owner == file.owner, former.group == file.group
       {
         if former.digest == file.digest { continue }
         if file.body != nil || former.body != nil,

@@ -142,6 +142,7 @@ extension BundleFile {
     var file = BundleManifest.File(
       path: path.relative, fileClass: fileClass, mode: mode.bits, owner: owner.description,
       size: size, digest: digest, encoding: frames[digest].map { .zstd(size: $0) } ?? .raw)
+    file.group = group?.description
     if hasHeader, case .bytes(let bytes) = content { file.body = ReleaseChange.bodyDigest(of: bytes) }
     return file
   }

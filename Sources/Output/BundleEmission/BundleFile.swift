@@ -22,6 +22,8 @@ public struct BundleFile: Sendable {
   public var mode: FileMode
   /// Its owner.
   public var owner: AccountName
+  /// Its group, or `nil` for that of its owner.
+  public var group: AccountName?
   /// Its bytes.
   public let content: Content
   /// SHA-256 of its bytes.
@@ -54,6 +56,15 @@ public struct BundleFile: Sendable {
     self.init(
       path: path, fileClass: .data, mode: FileMode(0o644), owner: .root, content: .bytes(step.version.bytes),
       origin: step.output.origin)
+  }
+
+  /// Makes the file for a download, or what stands for it until it is fetched.
+  init(_ file: DownloadedFile) {
+    let content = file.content.map { Content.file(path: $0.path.value, digest: $0.digest.value, size: $0.size) }
+    self.init(
+      path: file.path.value, fileClass: .data, mode: file.mode, owner: file.owner,
+      content: content ?? .bytes(file.step.version.bytes), origin: file.step.output.origin)
+    group = file.group
   }
 
   /// Its size in bytes.
@@ -91,17 +102,18 @@ public enum BundleContents {
       switch artifact.content {
       case .bytes(let bytes):
         let isUnit = artifact.path.description.hasPrefix("units/")
-        let (owner, fileClass) = known[path] ?? (.root, isUnit ? .unit : .configuration)
+        let declared = known[path] ?? Declaration(isUnit ? .unit : .configuration)
         var file = BundleFile(
-          path: path, fileClass: fileClass, mode: FileMode(artifact.mode), owner: owner,
+          path: path, fileClass: declared.fileClass, mode: FileMode(artifact.mode), owner: declared.owner,
           content: .bytes(bytes), origin: artifact.origin)
+        file.group = declared.group
         file.hasHeader = hasHeader(path)
         files.append(file)
       case .file(let source, let digest, let size):
-        let (owner, fileClass) = known[path] ?? (.root, .configuration)
+        let declared = known[path] ?? Declaration(.configuration)
         files.append(
           BundleFile(
-            path: path, fileClass: fileClass, mode: FileMode(artifact.mode), owner: owner,
+            path: path, fileClass: declared.fileClass, mode: FileMode(artifact.mode), owner: declared.owner,
             content: .file(path: source, digest: digest, size: size), origin: artifact.origin))
       case .hardLink, .link, .secret, .concatenation:
         report.add(
@@ -132,6 +144,7 @@ public enum BundleContents {
       for directory in service.directories where directory.content == nil {
         if let step = directory.build { add(BundleFile(standingFor: step, at: directory.path.value)) }
       }
+      for file in service.downloads where !node.target.isNixOS { add(BundleFile(file)) }
       for program in service.programs {
         guard let payload = program.payload else {
           if let step = program.build {
@@ -179,11 +192,22 @@ public enum BundleContents {
     return file.hasPrefix("files/") ? TargetPath("/" + file.dropFirst(6)) : nil
   }
 
-  /// Owners and kinds of what services declare; an artifact knows neither.
-  public static func declared(
-    by node: Node
-  ) -> [TargetPath: (owner: AccountName, fileClass: BundleManifest.FileClass)] {
-    var known: [TargetPath: (owner: AccountName, fileClass: BundleManifest.FileClass)] = [:]
+  /// What a profile says about a file, and its artifact does not.
+  public struct Declaration {
+    public let fileClass: BundleManifest.FileClass
+    public let owner: AccountName
+    public let group: AccountName?
+
+    init(_ fileClass: BundleManifest.FileClass, owner: AccountName = .root, group: AccountName? = nil) {
+      self.fileClass = fileClass
+      self.owner = owner
+      self.group = group
+    }
+  }
+
+  /// Returns the owners and kinds of the files that a node's profiles declare.
+  public static func declared(by node: Node) -> [TargetPath: Declaration] {
+    var known: [TargetPath: Declaration] = [:]
     for service in node.services {
       // The files of packages and images have a syntax of their own, such as <HOST> for fail2ban.
       let fileClass: BundleManifest.FileClass =
@@ -191,25 +215,24 @@ public enum BundleContents {
         case .generated: .configuration
         case .existing, .files, .container: .data
         }
-      if let launcher = service.container?.launcher { known[launcher] = (.root, .data) }
+      if let launcher = service.container?.launcher { known[launcher] = Declaration(.data) }
       for file in service.files {
         guard !file.isMadeOnNode else {
           if let recipe = TargetPath("/" + FileRecipe.path(of: file.path.value.relative)) {
-            known[recipe] = (.root, .data)
+            known[recipe] = Declaration(.data)
           }
           continue
         }
         let isUnit = file.path.value.description.hasPrefix(unitFolder)
-        known[file.path.value] = (file.owner.value, isUnit ? .unit : fileClass)
-        if case .environment = file.content {
-          known[file.path.value] = (file.owner.value, .environment)
-        }
+        let ownClass: BundleManifest.FileClass =
+          if case .environment = file.content { .environment } else if isUnit { .unit } else { fileClass }
+        known[file.path.value] = Declaration(ownClass, owner: file.owner.value, group: file.group?.value)
       }
       if let file = service.environmentFile {
-        known[file.path.value] = (file.owner.value, .environment)
+        known[file.path.value] = Declaration(.environment, owner: file.owner.value)
       }
     }
-    for path in node.repositories.compactMap({ TargetPath($0.path) }) { known[path] = (.root, .repository) }
+    for path in node.repositories.compactMap({ TargetPath($0.path) }) { known[path] = Declaration(.repository) }
     return known
   }
 }

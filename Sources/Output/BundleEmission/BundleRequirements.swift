@@ -38,6 +38,7 @@ struct BundleRequirements {
     manifest.hasStrictLibrarySearch = true
     manifest.users = users
     if !node.target.isNixOS { manifest.host = host }
+    manifest.baseline = node.baseline
     manifest.ports = node.services.flatMap(node.portRows)
     manifest.spaces = node.services.flatMap { service in
       service.state.compactMap { state in
@@ -92,6 +93,7 @@ struct BundleRequirements {
     guard node.outputs.contains(.files) else { return host }
     host.containers = node.services.compactMap { $0.container?.launcher.relative }
     host.madeFiles = node.services.flatMap(\.files).filter(\.isMadeOnNode).map(\.path.value.relative)
+    if node.timeZone != nil { host.madeFiles.append(BundleManifest.HostBaseline.timeZoneFile) }
     host.oneWayTasks = node.services.flatMap { service in service.tasks.filter(\.isOneWay).map(service.stamp)
     }
     host.logins = node.logins.flatMap { login in
@@ -167,12 +169,12 @@ struct BundleRequirements {
 
   /// Accounts that are made, and those that services name and must find.
   private var users: [BundleManifest.User] {
-    let made = Set(
-      (node.accounts.map(\.name) + (node.target.hasApt ? node.access.admins.map(\.name) : [])).map(
-        \.value.description))
-    var named = Set<String>()
+    let people = node.target.hasApt ? node.access.admins.map(\.name) + node.access.users.map(\.name) : []
+    let made = Set((node.accounts.map(\.name) + people).map(\.value.description))
+    var named = Set(node.pathEntries.compactMap(\.directoryRights?.owner?.description))
     for service in node.services {
       if let user = service.user { named.insert(user.description) }
+      for file in service.downloads { named.insert(file.owner.description) }
       for file in service.files { named.insert(file.owner.value.description) }
       if let file = service.environmentFile { named.insert(file.owner.value.description) }
     }

@@ -39,13 +39,28 @@ struct ConfigurationModule {
       module.add(
         ["environment", "systemPackages"], to: .list(packages), node.allPackages[0].origin, startsGroup: true)
     }
-    module.add(
-      "time", "timeZone", strongDefault: .literal("UTC"), .standard("nixos.time-zone"),
-      startsGroup: true)
+    addTimeZone(to: &module)
     if node.hasDiskLayout { addUpkeep(to: &module) }
     addReleaseDescription(to: &module)
-    let arguments = ["lib"] + (node.allPackages.isEmpty ? [] : ["pkgs"])
+    let arguments = ["lib"] + (node.allPackages.isEmpty && node.timeZone == nil ? [] : ["pkgs"])
     return .function(.attributes(arguments, isOpen: true), .set(module))
+  }
+
+  private func addTimeZone(to module: inout NixSet) {
+    guard let zone = node.timeZone else {
+      module.add(
+        "time", "timeZone", strongDefault: .literal("UTC"), .standard("nixos.time-zone"), startsGroup: true)
+      return
+    }
+    module.add(["time", "timeZone"], to: .literal(zone.value), zone.origin, startsGroup: true)
+    var variables = NixSet()
+    variables.add("zone", to: .literal(zone.value), zone.origin)
+    variables.add("tzdata", to: .reference("pkgs", "tzdata"), zone.origin)
+    let script = #"test -f "$tzdata/share/zoneinfo/$zone" || { echo "there is no time zone $zone" >&2; exit 1; }; touch "$out""#
+    let check = NixExpression.apply(
+      .reference("pkgs", "runCommand"), [.literal("time-zone"), .set(variables), .literal(script)])
+    module.add(["system", "checks"], to: .list([check]), zone.origin)
+    module.explain("With a misspelt time zone, the system would use UTC in silence.")
   }
 
   private func addReleaseDescription(to module: inout NixSet) {
@@ -168,6 +183,15 @@ struct ConfigurationModule {
     return set
   }
 
+  private func account(of person: Person) -> NixSet {
+    var account = NixSet()
+    account.add("isNormalUser", to: .boolean(true), person.name.origin)
+    if let userID = person.userID { account.add("uid", to: .integer(userID.value), userID.origin) }
+    account.add("extraGroups", list: person.groups.map { $0.map(\.description) })
+    account.add("openssh", "authorizedKeys", "keys", list: person.keys)
+    return account
+  }
+
   private func addUsers(to module: inout NixSet) {
     var accounts = NixSet()
     let logins = node.nixOSLogins
@@ -185,7 +209,12 @@ struct ConfigurationModule {
       account.add("openssh", "authorizedKeys", "keys", list: admin.keys)
       accounts.add(admin.name.value.description, set: account)
     }
+    for person in node.access.users { accounts.add(person.name.value.description, set: account(of: person)) }
     var users = NixSet()
+    var groups: Set<AccountName> = []
+    for group in node.access.users.flatMap(\.groups) where groups.insert(group.value).inserted {
+      users.add(["groups", group.value.description], to: .set(NixSet()), group.origin)
+    }
     // A machine that runs already would lose the accounts and passwords that were set by hand.
     if node.hasDiskLayout || node.access.consolePassword != nil {
       users.add("mutableUsers", strongDefault: .boolean(false), .standard("nixos.users"))

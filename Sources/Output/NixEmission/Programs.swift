@@ -50,7 +50,7 @@ struct Programs {
           help: "add a `nix` attribute to the program", node: node.name.value.description))
       return
     }
-    if nix.value.input == "self", program.payload == nil {
+    if nix.value.input == "self", program.payload == nil, program.build == nil {
       report.add(
         Diagnostic(
           .packageWithoutPayload, "self#\(nix.value.attribute) needs a payload", at: nix.span,

@@ -18,6 +18,10 @@ enum ConfigurationContent {
       var report = Report()
       let json = json(value, &report)
       return Checked(json.pretty, report)
+    case .yaml(let value):
+      var report = Report()
+      let text = YAMLWriter.text(of: json(value, &report))
+      return Checked(Array(text.utf8), report)
     case .toml(.table(let entries, _)):
       var writer = TOMLWriter()
       writer.write(root: entries)
@@ -58,12 +62,14 @@ enum ConfigurationContent {
     let quoting: FileRecipe.Quoting =
       switch file.content {
       case .text: .text
-      case .json, .toml: .string
+      case .json, .yaml, .toml: .string
       case .environment: .variable
       }
-    return FileRecipe(
+    var recipe = FileRecipe(
       owner: file.owner.value.description, mode: file.mode.value.bits, quoting: quoting, parts: parts,
       keep: file.keep.map(\.value))
+    recipe.group = file.group?.value.description
+    return recipe
   }
 
   /// Lines for `EnvironmentFile=` (systemd.exec(5)).

@@ -85,6 +85,11 @@ extension SystemFiles {
         origin: origin,
         meaning: ChangeMeaning(.port, "changes who can log in").reloading(BundleManifest.HostChanges.sshUnit)),
       File(
+        path: "/etc/imagegen/users",
+        lines: node.access.users.map { "\($0.name.value):\($0.userID?.value.description ?? ""):\($0.groupNames.joined(separator: ","))" },
+        origin: node.access.users.first?.name.origin ?? origin,
+        meaning: ChangeMeaning(.port, "changes the accounts or groups of users")),
+      File(
         path: "/etc/sysusers.d/imagegen-admins.conf",
         lines: admins.map { "u \($0.value) - \"\($0.value)\" /home/\($0.value) /bin/bash" },
         origin: admins.first?.origin ?? origin, meaning: ChangeMeaning(.content, "creates accounts")),

@@ -1,6 +1,7 @@
 public import Artifacts
 import Bundles
 public import Diagnostics
+import Encodings
 public import FleetModel
 import NodeUnits
 import SecretStore
@@ -126,6 +127,7 @@ private struct Collector {
 
   mutating func addConfiguration() {
     for service in node.services { addFiles(of: service) }
+    if !node.target.isNixOS { addPathEntries() }
     if node.hasFirstBootPlan {
       var steps = FirstBootText(node: node)
       let bytes = steps.bytes()
@@ -137,6 +139,17 @@ private struct Collector {
     for file in SystemFiles(node: node).files(&report) {
       let text = file.interpreter + ConfigurationContent.comment + file.lines.joined(separator: "\n") + "\n"
       add("files", file.path, mode: file.mode, kind: .configuration, .bytes(Array(text.utf8)), file.origin)
+    }
+  }
+
+  /// Adds a file that describes each directory, link and absent path, and the recipe for the name of the time zone.
+  private mutating func addPathEntries() {
+    for entry in node.pathEntries {
+      let description = JSONValue.object(["is": .string(entry.summary)]).pretty
+      add("files", entry.pathInRelease.description, kind: .configuration, .bytes(description), entry.path.origin)
+    }
+    if let (path, recipe) = node.timeZoneRecipe, let origin = node.timeZone?.origin {
+      add("files", path.description, kind: .configuration, .bytes(recipe.bytes), origin)
     }
   }
 

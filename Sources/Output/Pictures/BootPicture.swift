@@ -159,7 +159,7 @@ private struct BootDrawing {
     label("note", places[3].x + 12, places[3].y + 11, isNarrow ? "no time" : "takes no time")
     guard hidden > 0 else { return }
     let units = "unit\(hidden == 1 ? "" : "s")"
-    let reason = isNarrow ? "" : " (shipped with systemd, or taking no time)"
+    let reason = isNarrow ? "" : " (part of the system, or taking no time)"
     label("note", 8, places[3].y + 30, "\(hidden) more \(units) not shown\(reason)")
   }
 

@@ -33,7 +33,7 @@ struct LegendEntry {
     let states = Set(
       picture.view.nodes.filter { !picture.optional.contains($0) }.map { picture.view.graph.nodes[$0].state })
     if states.contains(.stock) || states.contains(.dynamic) {
-      entries.append(LegendEntry(sample: .stock, text: "shipped with systemd"))
+      entries.append(LegendEntry(sample: .stock, text: "part of the system"))
     } else if states.contains(.assumed) {
       entries.append(LegendEntry(sample: .stock, text: "from another package"))
     }

@@ -138,7 +138,7 @@ public struct UnitPicture {
     let state =
       switch unit.state {
       case .loaded: ""
-      case .stock: ", shipped with systemd"
+      case .stock: ", part of the system"
       case .dynamic: ", created on demand"
       case .masked: ", masked"
       case .assumed: ", from another package"

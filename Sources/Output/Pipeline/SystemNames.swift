@@ -25,7 +25,7 @@ enum SystemNames {
     var report = unitNames(of: node)
     let name = node.name.value.description
     for service in node.services where node.target.isNixOS {
-      for path in service.files.map(\.path) {
+      for path in service.files.map(\.path) + service.pathEntries.filter({ $0.linkTarget != nil }).map(\.path) {
         guard let systemPath = SystemPath.containing(path.value.description), systemPath.kind == .reserved
         else {
           continue
@@ -36,8 +36,8 @@ enum SystemNames {
             help: systemPath.advice, node: name))
       }
     }
-    let user = node.access.user
-    if isSystemAccount(user.value.description, on: node) {
+    let users = [node.access.user] + node.access.users.map(\.name)
+    for user in users where isSystemAccount(user.value.description, on: node) {
       report.add(
         Diagnostic(
           PipelineRules.takenBySystem, "user \(user.value) is a system account, which cannot log in",

@@ -115,6 +115,7 @@ public enum NodePage {
       page.table(
         "Ports and who can reach them", ["Port", "Service", "Meant for", "Open to", "Enforced by"], rows.ports
       )
+      page.table("Who can log in", ["Account", "Rights", "Key"], rows.logins)
       page.table("Links", ["Link", "Hardware", "Addresses"], rows.links)
     case .disk:
       let label = "Partitions and volumes of the disk"
@@ -122,6 +123,7 @@ public enum NodePage {
       page.figure(label, pictures.narrowDisk, "scroll narrow")
       page.table("Requested partitions and volumes", ["What", "Size", "Format", "Mounted at"], rows.disk)
     case .files:
+      page.table("Directories, links and absent paths", ["Path", "What"], rows.pathEntries)
       page.table(
         "Files of this build", ["Path", "Kind", "Mode"],
         artifacts.sorted { $0.path < $1.path }.map {

@@ -1,4 +1,6 @@
 import FleetModel
+import NodeDescriptions
+import NodeUnits
 
 /// The rows of a node's page.
 struct NodePageRows {
@@ -40,11 +42,26 @@ struct NodePageRows {
       ("Disk", node.disk.map { "\($0.first.designation), \($0.size.value)" } ?? ""),
       ("Services", "\(node.services.count), in \(units.count) unit\(units.count == 1 ? "" : "s")"),
       ("Ports", servicePorts.isEmpty ? "" : "\(servicePorts.count) (\(open) of them open to other machines)"),
-      ("Most exposed", worst.map { "\($0.name) (\(Self.score($0.exposure ?? 0)) of 10)" } ?? ""),
+      (unratedUnits.isEmpty ? "Most exposed" : "Most exposed of the rated", worst.map { "\($0.name) (\(Self.score($0.exposure ?? 0)) of 10)" } ?? ""),
+      ("Not rated", unratedUnits.joined(separator: ", ")),
+      ("Time zone", node.timeZone?.value ?? ""),
+      ("Firewall", node.closesOtherPorts ? "closes the ports that no service declares" : ""),
+      ("Repositories", node.repositories.map(\.name.value.description).joined(separator: ", ")),
       ("Secrets", "\(node.deliveries.count) (this page shows only their names)"),
     ]
     return facts.filter { !$0.1.isEmpty }.map { [.head($0.0), .words($0.1)] }
   }
+
+  /// The units whose sandbox a package, a module or an image decides.
+  private var unratedUnits: [String] {
+    node.services.filter { $0.existingUnit != nil && $0.hasProcess || $0.container != nil }.map(\.unit)
+  }
+
+  var logins: [[HTML.Cell]] {
+    ReleaseDescription(of: node).logins.map { [.code($0.user), .words($0.rights), .words($0.key)] }
+  }
+
+  var pathEntries: [[HTML.Cell]] { node.pathEntries.map { [.code($0.path.value.description), .words($0.summary)] } }
 
   /// The most exposed first.
   var exposures: [[HTML.Cell]] {

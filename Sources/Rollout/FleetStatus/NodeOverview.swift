@@ -48,6 +48,7 @@ struct NodeOverview {
       oneWayHolds = answer.activeOneWayHolds
       addHealth(from: status)
       addLostKernelSettings(status.lostSettings)
+      addUndeclaredListeners(status.undeclaredListeners)
       addUpkeep(upkeep, failingUnits: answer.failingUnits, status: status)
       section.append(contentsOf: describeSecrets(answer).section)
       if answer.needsReboot {
@@ -205,6 +206,19 @@ struct NodeOverview {
     section.addField(
       "unmanaged", value: .strings(units), note: "not installed by imagegen: \(units.joined(separator: ", "))"
     )
+  }
+
+  /// Reports the programs that strangers can reach on ports which no service declares.
+  private mutating func addUndeclaredListeners(_ listeners: [InstallerStatus.Listener]) {
+    guard !listeners.isEmpty else { return }
+    let ports = listeners.map { "\($0.transport) \($0.port)" }
+    section.addField(
+      "undeclaredListeners", value: .array(listeners.map(\.json)), note: "undeclared ports: \(ports.abridged())")
+    section.report.merge(
+      node.finding(
+        HostRules.undeclaredListener,
+        message: "leaves ports open that no service declares: " + terminalSafe(listeners.map(\.text).joined(separator: ", ")),
+        help: "set `firewall: closed`, and add those that others need to the `ports` of a service"))
   }
 
   /// Reports each sysctl setting whose value on the node differs from the release's.

@@ -54,6 +54,7 @@ public struct NodeStatus: Hashable, Sendable {
   /// Why the files could not be compared with it.
   public private(set) var unattested: String?
   /// Kernel settings of the release that are not in effect.
+  public private(set) var undeclaredListeners: [InstallerStatus.Listener] = []
   public private(set) var lostSettings: [InstallerStatus.LostSetting] = []
   /// Whether a run was interrupted.
   public private(set) var isInterrupted = false
@@ -83,6 +84,7 @@ public struct NodeStatus: Hashable, Sendable {
     differences = drift?.differences.map(\.path) ?? []
     addedFiles = drift?.added ?? []
     (self.unattested, lostSettings) = (unattested, status.lostSettings)
+    undeclaredListeners = status.undeclaredListeners
     isInterrupted = status.isInterrupted == true
     unconfirmed = status.unconfirmed?.seconds
     groups = Dictionary(status.groups.map { ($0.name, $0) }, uniquingKeysWith: { first, _ in first })

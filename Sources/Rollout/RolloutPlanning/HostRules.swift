@@ -35,6 +35,13 @@ public enum HostRules {
     example: "apt-mark hold haproxy  # on the node", instead: "apt-mark unhold haproxy")
 
   /// A `sysctl` that does not hold.
+  public static let undeclaredListener: Rule = Rule(
+    "RO204", "undeclared-port-open", .warning,
+    finds: "A program that listens on a port which no service declares, on a node with `firewall: true`.",
+    why: "That firewall closes only the declared ports, so everyone who reaches the node can connect to the others.",
+    example: "firewall: true  # while Alertmanager also listens on port 9094", instead: "firewall: closed",
+    ignoreWhen: "A firewall of your own closes the port.")
+
   public static let lostSetting: Rule = Rule(
     "RO124", "kernel-setting-lost", .warning,
     finds:
@@ -97,7 +104,7 @@ public enum HostRules {
 
   /// All of them, in order of code.
   public static let all: [Rule] = [
-    unreadable, leaders, keptBack, lostSetting, otherNetworkTool, closedByUfw, noRoom, noRelease,
+    unreadable, leaders, keptBack, lostSetting, undeclaredListener, otherNetworkTool, closedByUfw, noRoom, noRelease,
     otherDistribution, lockout,
   ]
 }

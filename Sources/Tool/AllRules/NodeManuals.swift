@@ -516,6 +516,21 @@ extension NodeRule {
         instead: "imagegen deploy web1 --restore --set-aside /var/lib/mysql",
         skipWhen:
           "The files are the service's real data, as on a disk that you have moved from the old server.")
+    case .cutOffListener:
+      NodeManual(
+        "ND068", "listener-cut-off",
+        finds: "A program that listens on a port which `firewall: closed` is about to close.",
+        why: "No service declares the port, so its callers would lose the connection without anyone noticing.",
+        example: "firewall: closed  # while Alertmanager listens on port 9094",
+        instead: "ports: {gossip: {tcp: 9094, from: [peers]}}  # in its service",
+        skipWhen: "Nobody else has to reach the program.")
+    case .unfitAccount:
+      NodeManual(
+        "ND069", "account-not-for-user",
+        finds: "An entry of `access.users` for a system account, an account with sudo, or a user ID that does not fit.",
+        why: "The person would get rights or files that the profile does not give them.",
+        example: "users: {debian: {keys: […]}}  # the cloud image's account, which has sudo",
+        instead: "users: {editor: {keys: […]}}")
     case .droppedPort:
       NodeManual(
         "ND064", "dropped-port-still-listens",

@@ -22,8 +22,8 @@ public enum Starter {
 
   /// The lines of `defaults` that turn on the firewall of a host without NixOS.
   static let firewallDefault: String = """
-      # Enforces each port's `from` with nftables. Ports that no service names, such as that of ssh, stay as they are.
-      firewall: true
+      # Enforces each port's `from` with nftables, and closes the ports that no service names, except that of ssh.
+      firewall: closed
     """
 
   public static func files(fleet: String, isNixOS: Bool = false) -> [NewFleet.File] {

@@ -12,6 +12,8 @@ public struct FileHeaders: Sendable {
   private var pathsWithoutHeader: Set<String> = [NodeUnits.firstBootFile]
 
   public init(of node: Node) {
+    let recipes = node.pathEntries.map(\.pathInRelease) + [node.timeZoneRecipe?.path].compactMap(\.self)
+    pathsWithoutHeader.formUnion(recipes.map(\.description))
     for service in node.services {
       for unit in service.replacedUnits {
         pathsWithoutHeader.insert("/" + ReleaseChange.unitFolder + unit.value)

@@ -38,7 +38,7 @@ enum NetworkNeed {
     for file in service.files {
       switch file.content {
       case .text(let text): texts.append(text.value)
-      case .toml(let value), .json(let value): texts += strings(in: value)
+      case .toml(let value), .json(let value), .yaml(let value): texts += strings(in: value)
       case .environment: break
       }
     }

@@ -24,6 +24,8 @@ public struct TemporaryFileLine: Hashable, Sendable {
   /// Why.
   public let origin: Origin
 
+  /// Its group, if that is not the owner's.
+  var group: AccountName?
   /// Whether a directory that is there keeps its mode and owner.
   var isLeftAlone: Bool = true
 
@@ -33,7 +35,7 @@ public struct TemporaryFileLine: Hashable, Sendable {
     let path = UnitQuoting.listWord(path.description) ?? path.description
     let prefix = kind == .directory && isLeftAlone ? ":" : ""
     let owner = owner.map { prefix + $0.description } ?? "-"
-    return "\(kind.rawValue) \(path) \(mode.map { prefix + $0.description } ?? "-") \(owner) \(owner) -"
+    return "\(kind.rawValue) \(path) \(mode.map { prefix + $0.description } ?? "-") \(owner) \(group?.description ?? owner) -"
   }
 }
 
@@ -74,8 +76,9 @@ extension NodeUnits {
         add(.directory, path, FileMode(0o700), service.user ?? .root)
         lines[path.value]?.isLeftAlone = written.usesTemporaryFiles
       }
-      for file in service.files where file.owner.value != .root && !file.isMadeOnNode {
+      for file in service.files where (file.owner.value != .root || file.group != nil) && !file.isMadeOnNode {
         add(.rights, file.path, file.mode.value, file.owner.value)
+        lines[file.path.value]?.group = file.group?.value
       }
       if let file = service.environmentFile, file.owner.value != .root {
         add(.rights, file.path, file.mode.value, file.owner.value)

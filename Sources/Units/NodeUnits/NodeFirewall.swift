@@ -6,7 +6,7 @@ internal import SystemdUnits
 
 /// The firewall of a host without NixOS: a table of its own, which other tables do not know of.
 ///
-/// It closes ports of the node's services alone. What is not theirs, such as ssh's port, is left to the host.
+/// It closes the ports of the node's services. With `firewall: closed`, it also closes all others but those of ssh.
 public struct NodeFirewall {
   /// The file that nft(8) loads.
   public static let path = "/" + BundleManifest.Unit.firewallRules
@@ -37,13 +37,40 @@ public struct NodeFirewall {
     let rules =
       ["iifname \"lo\" accept"] + access.unmanagedAddressGuards + ["ct state established,related accept"]
       + access.lines + closing
-    var chains: [String] = Self.chain("input", priority: "filter", rules)
+    var chains: [String] = Self.chain("input", priority: "filter", rules + closingOtherPorts(beside: access))
+    if node.closesOtherPorts { chains = Self.privateSourcesChain + chains }
     // A packet whose destination is translated, as for a container's published port, never reaches the input hook.
     if !closing.isEmpty {
       chains += Self.chain("prerouting", priority: "dstnat - 10", ["fib daddr type != local accept"] + rules)
     }
     return ["table inet imagegen", "delete table inet imagegen", "table inet imagegen {"] + chains + ["}"]
   }
+
+  /// Returns the rules that close the TCP and UDP ports which no earlier rule has decided about.
+  private func closingOtherPorts(beside access: PortAccess) -> [String] {
+    guard node.closesOtherPorts else { return [] }
+    let open = Port.TransportProtocol.allCases.compactMap { transport in
+      access.open[transport].map {
+        "\(transport.rawValue) dport \(PortSet($0.map(\.value), transport: transport).nftablesSet) accept"
+      }
+    }
+    let ownBridges = node.links.compactMap { link -> String? in
+      guard case .bridge(let members) = link.kind, members.isEmpty else { return nil }
+      return link.name.value.description
+    }
+    let bridges = (LocalBridges.prefixes.map { $0 + "*" } + ownBridges).map { "iifname \"\($0)\" accept" }
+    // An uplink may have such a name by chance, so that these admit no public address.
+    let dockerNetworks = LocalBridges.dockerNetworkPrefixes.map { "iifname \"\($0)*\" jump private_sources" }
+    return open + [
+      "tcp dport { \(node.sshPorts.map(String.init).joined(separator: ", ")) } accept",
+      "meta nfproto ipv4 udp sport 67 udp dport 68 accept", "ip6 daddr fe80::/64 udp dport 546 accept",
+    ] + bridges + dockerNetworks + ["meta l4proto { tcp, udp } drop"]
+  }
+
+  private static let privateSourcesChain: [String] = [
+    "  chain private_sources {", "    ip saddr { 10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16 } accept",
+    "    ip6 saddr { fc00::/7, fe80::/10 } accept", "  }",
+  ]
 
   private static func chain(_ hook: String, priority: String, _ rules: [String]) -> [String] {
     ["  chain \(hook) {", "    type filter hook \(hook) priority \(priority); policy accept;"]

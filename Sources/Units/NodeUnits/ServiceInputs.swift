@@ -28,9 +28,10 @@ public struct ServiceInputs: Sendable {
   public subscript(service: Service) -> [TargetPath] { paths[service.name.value] ?? [] }
 
   private static func declared(by service: Service, _ trees: ShippedTrees) -> [TargetPath] {
-    service.files.map(\.pathInRelease) + [service.environmentFile?.path.value].compactMap(\.self)
-      + service.secretPaths + [service.container?.launcher].compactMap(\.self)
-      + service.programs.flatMap(trees.paths(of:)) + service.directories.map(trees.path(of:))
+    var paths = service.files.map(\.pathInRelease) + service.entriesReadAtStart.map(\.pathInRelease)
+    paths += service.downloads.map(\.path.value) + service.secretPaths
+    paths += [service.environmentFile?.path.value, service.container?.launcher].compactMap(\.self)
+    return paths + service.programs.flatMap(trees.paths(of:)) + service.directories.map(trees.path(of:))
   }
 
   static func commandsAndVariables(of service: Service) -> [String] {
@@ -76,9 +77,13 @@ extension ConfigurationFile {
 extension Service {
   /// What it reads again on a reload; `nil` if it has none.
   public var reloadedPaths: [TargetPath]? {
-    reload.map { _ in
-      files.filter { !$0.restarts }.map(\.pathInRelease)
-        + directories.filter { !$0.restarts }.map(\.path.value)
-    }
+    guard reload != nil else { return nil }
+    var paths = files.filter { !$0.restarts }.map(\.pathInRelease)
+    paths += directories.filter { !$0.restarts }.map(\.path.value)
+    paths += downloads.filter { !$0.restarts }.map(\.path.value)
+    return paths + entriesReadAtStart.filter { !$0.restarts }.map(\.pathInRelease)
   }
+
+  /// Its links and absent paths. The rights of a directory take effect without a restart.
+  public var entriesReadAtStart: [PathEntry] { pathEntries.filter { $0.directoryRights == nil } }
 }

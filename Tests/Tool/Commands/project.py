@@ -12,15 +12,17 @@ ROOT = pathlib.Path(__file__).resolve().parents[3]
 PROGRAMS = pathlib.Path(os.environ["IMAGEGEN"]).resolve().parent
 
 
-def shell(line, directory):
+def shell(line, directory, has_network=False):
     environment = os.environ | {"PATH": f"{PROGRAMS}:{os.environ['PATH']}", "HOME": str(directory)}
-    alone = ROOT / "Tests/Support/without-network"
-    return subprocess.run([alone, "bash", "-ec", line], cwd=directory, env=environment, stdin=subprocess.DEVNULL,
+    alone = [] if has_network else [ROOT / "Tests/Support/without-network"]
+    return subprocess.run([*alone, "bash", "-ec", line], cwd=directory, env=environment, stdin=subprocess.DEVNULL,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
 
 
 class ProjectCase(unittest.TestCase):
     fleet = "Tests/Compatibility/shop"
+    # Only for tests whose commands connect to a server of their own, and to no node.
+    has_network = False
 
     def setUp(self):
         self.path = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="commands-")))
@@ -28,7 +30,7 @@ class ProjectCase(unittest.TestCase):
         shutil.copytree(ROOT / self.fleet, self.profiles)
 
     def type(self, line, status=0):
-        result = shell(line, self.path)
+        result = shell(line, self.path, self.has_network)
         self.assertEqual(result.returncode, status, f"{line}\n{result.stdout}")
         return result.stdout
 

@@ -17,7 +17,8 @@ extension ReleaseDescription {
       "ports": .array(ports.entries.map(\.json)),
       "hostPorts": .array(ports.hostPorts.map(JSONValue.integer)),
       "closesOtherPorts": .bool(ports.closesOtherPorts),
-      "logins": .array(logins.map { .object(["user": .string($0.user), "key": .string($0.key)]) }),
+      "logins": .array(
+        logins.map { .object(["user": .string($0.user), "key": .string($0.key), "groups": $0.groups.map { .strings($0) }]) }),
     ])
   }
 
@@ -29,7 +30,7 @@ extension ReleaseDescription {
       },
       closesOtherPorts: json.required("closesOtherPorts", \.boolean))
     let logins = try json.requiredList("logins") { login throws(MissingJSONMember) in
-      try Login(user: login.required("user", \.text), key: login.required("key", \.text))
+      try Login(user: login.required("user", \.text), key: login.required("key", \.text), groups: login.optional("groups", \.texts))
     }
     self.init(ports: ports, logins: logins, services: try json.required("services", \.texts))
   }

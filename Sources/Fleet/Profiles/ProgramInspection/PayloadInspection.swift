@@ -24,10 +24,12 @@ enum PayloadInspection {
     var files: [DeclaredFile] = []
     for (name, node) in template.tree.namedEntries(in: ServiceKeys.program) {
       guard let path = node[ProgramKeys.payload] else {
-        if let digest = node[written: ProgramKeys.sha256], !node.contains(ProgramKeys.source) {
+        if let digest = node[written: ProgramKeys.sha256], !node.contains(ProgramKeys.source),
+          !node.contains(ProgramKeys.url)
+        {
           report.add(
             Diagnostic(
-              MeaningRules.payloadMissing, "sha256 is set without a payload", at: digest.span,
+              MeaningRules.payloadMissing, "sha256 is set without a payload or a url", at: digest.span,
               help: "add the file, such as `payload: bin/\(name.value)`"))
         }
         continue

@@ -49,6 +49,7 @@ struct SourceInspection {
       }
       template.fixed.kind = .container(container)
     }
+    DownloadInspection(reader: reader).addDownloads(to: &template)
     template.fixed.directories.sort { $0.name.value < $1.name.value }
     return template
   }

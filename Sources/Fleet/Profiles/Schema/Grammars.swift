@@ -34,6 +34,9 @@ enum Grammar {
   static let account: ParsedGrammar<AccountName> = ScalarType("a user name", pattern: "^[a-z_][a-z0-9_-]*$") {
     AccountName($0) != nil
   }.parsed(by: AccountName.init)
+  static let group: ParsedGrammar<AccountName> = ScalarType(
+    "a group name", pattern: account.scalarType.pattern, isUnique: true, accepts: account.accepts
+  ).parsed(by: AccountName.init)
   static let variable: ParsedGrammar<VariableName> = ScalarType(
     "a variable name: a letter or underscore, then letters, digits and underscores",
     pattern: "^[A-Za-z_][A-Za-z0-9_]*$"

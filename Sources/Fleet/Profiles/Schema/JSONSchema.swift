@@ -173,10 +173,11 @@ private struct SchemaDefinitions {
       "maxItems": maximum.map(JSONValue.integer),
       "uniqueItems": element.isUnique ? .bool(true) : nil,
     ])
-    guard minimum <= 1, case .scalar(let scalar) = element else { return list }
+    guard minimum <= 1, let scalar = element.scalarForm else { return list }
+    let single = schema(of: .scalar(scalar), isComposed: isComposed)
     return switch scalar.listShorthand {
-    case .word: anyOf([list, .object(["allOf": .array([item, Self.reference("single-word")])])])
-    case .anyValue: anyOf([list, item])
+    case .word: anyOf([list, .object(["allOf": .array([single, Self.reference("single-word")])])])
+    case .anyValue: anyOf([list, single])
     case .never: list
     }
   }

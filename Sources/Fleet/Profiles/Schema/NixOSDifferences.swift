@@ -48,10 +48,18 @@ extension NixOSDifference {
       reason: "Nix builds the programs",
       outcome: .refused(instead: "make the program a package of a flake, and name that with `nix`")),
     NixOSDifference(
-      key: "files.NAME", subject: "a directory in files",
+      key: "files.NAME", subject: "a directory as the source of a file",
       reason: "each file is a text of the flake",
       outcome: .refused(instead: "put it into the `source` of a program"),
       applies: { use in use.service.directories.contains { $0.name.value.description == use.name } }),
+    NixOSDifference(
+      key: "files.NAME.absent", subject: "absent",
+      reason: "a system has only the files that its options ask for",
+      outcome: .refused(instead: #"set `environment.etc."NAME".enable = false` in a module"#),
+      applies: { $0.value.scalarText.flatMap(Grammar.truth) == true }),
+    NixOSDifference(
+      key: "repositories", reason: "it has no apt",
+      outcome: .refused(instead: "add a flake to the fleet's `inputs`, and name its package with `nix`")),
     NixOSDifference(
       key: "files.NAME.keep", subject: "keep",
       reason: "each switch replaces the whole file",
@@ -106,6 +114,18 @@ extension NixOSDifference {
       key: "access.admins",
       reason: "they are in the group `wheel`, and their keys change with the system"),
     NixOSDifference(
+      key: "access.users",
+      reason: "NixOS removes the account with its entry, and keeps the home"),
+    NixOSDifference(
+      key: "files.NAME.link",
+      reason: "outside /etc, it does not replace what is at its path"),
+    NixOSDifference(
+      key: "files.NAME.url",
+      reason: "Nix downloads and verifies it, on the machine that builds the system"),
+    NixOSDifference(
+      key: "files.NAME.directory",
+      reason: "the directory keeps its owner and mode when the entry goes"),
+    NixOSDifference(
       key: "access.authorized-keys",
       reason: "root has them too if `access.user` is another account"),
     NixOSDifference(
@@ -118,7 +138,7 @@ extension NixOSDifference {
     NixOSDifference(
       key: "firewall",
       reason:
-        "it is on by default, and also closes the ports that no service names; `modules` works only there"),
+        "it is on by default, and `true` is the same as `closed`; `modules` works only there"),
     NixOSDifference(
       key: "packages",
       reason: "they are attributes of nixpkgs, and roll back with the system"),

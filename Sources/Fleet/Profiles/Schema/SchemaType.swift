@@ -212,7 +212,13 @@ extension SchemaType {
   }
 
   /// Whether a list of these has no use for one twice.
-  var isUnique: Bool {
-    if case .scalar(let scalar) = self { scalar.isUnique } else { false }
+  var isUnique: Bool { scalarForm?.isUnique ?? false }
+
+  /// The grammar of a single value, if that is the type or its short form.
+  var scalarForm: ScalarType? {
+    switch self {
+    case .scalar(let scalar), .either(.scalar(let scalar), _): scalar
+    default: nil
+    }
   }
 }

@@ -143,7 +143,7 @@ struct SchemaValidation {
   private mutating func validateList(
     _ node: YAMLNode, of element: SchemaType, minimum: Int, maximum: Int?, key: String
   ) {
-    if minimum <= 1, case .scalar(let scalar) = element, let text = node.scalarText, !node.isNull,
+    if minimum <= 1, let scalar = element.scalarForm, let text = node.scalarText, !node.isNull,
       scalar.acceptsInPlaceOfList(text)
     {
       canonicalForms.singleElementLists.insert(node.span)

@@ -51,9 +51,11 @@ public final class BuiltOutputs: Sendable {
   public func steps(of node: Node) throws(CommandFailure) -> [PlacedStep] {
     let pins: [String: SHA256Digest] = try self.pins(for: node)
     return node.services.flatMap { service in
-      let named: [(Name, BuildStep?)] =
+      var named: [(Name, BuildStep?)] =
         service.programs.map { ($0.name.value, $0.build) }
         + service.directories.map { ($0.name.value, $0.build) }
+      // Nix itself fetches the files of a NixOS system.
+      if !node.target.isNixOS { named += service.downloads.map { ($0.name.value, $0.step) } }
       return named.compactMap { name, step in
         step.map { place($0, "\(service.name.value).\(name)", node.target, pins) }
       }
@@ -89,6 +91,16 @@ public final class BuiltOutputs: Sendable {
           node.services[index].programs[place] = try filled(
             program, by: self.place(step, "\(name).\(program.name.value)", node.target),
             of: node.services[index], node.target, &report)
+        } catch {
+          report.add(error)
+        }
+      }
+      for (place, file) in node.services[index].downloads.enumerated() where !node.target.isNixOS {
+        do throws(Diagnostic) {
+          let found = try output(of: self.place(file.step, "\(name).\(file.name.value)", node.target), &report)
+          let origin = file.step.output.origin
+          node.services[index].downloads[place].content = found.files.first?.makePayload(
+            startingWith: [], origin: origin, digestOrigin: origin)
         } catch {
           report.add(error)
         }
@@ -137,6 +149,9 @@ public final class BuiltOutputs: Sendable {
     }
     let identity: Substring = SHA256.digest(of: Array(words.joined(separator: "\0").utf8)).description.prefix(
       16)
+    let kind = step.image == nil ? "\(system)-\(version)" : "image"
+    // A download is the same for all nodes.
+    let name = step.download == nil ? "\(kind)-\(architecture)-\(identity)" : "download-\(step.version.description.prefix(16))"
     return PlacedStep(
       step: step, title: title, kind: "\(system) \(version), \(architecture)",
       architecture: target.architecture.value,
@@ -145,7 +160,7 @@ public final class BuiltOutputs: Sendable {
         "IMAGEGEN_ARCHITECTURE=\(architecture)",
       ]
         + (KnownSystem.of(target.system.value)?.apt.map { ["IMAGEGEN_PYTHON_VERSION=" + $0.python] } ?? []),
-      directory: "\(root)/\(step.image == nil ? "\(system)-\(version)" : "image")-\(architecture)-\(identity)"
+      directory: root + "/" + name
     )
   }
 
@@ -174,7 +189,7 @@ public final class BuiltOutputs: Sendable {
     {
       throw finding(
         step, (found.directory == nil ? "" : "has \(name), which ") + flaw.message,
-        help: "correct the build step")
+        help: step.remedy)
     }
     var program: Program = program
     (program.payload, program.directory) = (
@@ -184,7 +199,9 @@ public final class BuiltOutputs: Sendable {
     if let architecture = program.payload?.architecture, architecture != target.architecture.value {
       throw finding(
         step, "is a program for \(architecture.rawValue), not \(target.architecture.value.rawValue)",
-        help: "let the command compile for $IMAGEGEN_ARCHITECTURE")
+        help: step.download == nil
+          ? "let the command compile for $IMAGEGEN_ARCHITECTURE"
+          : "give these nodes another `url` and `sha256` with `override`")
     }
     return program
   }
@@ -197,7 +214,8 @@ public final class BuiltOutputs: Sendable {
       throw finding(step, "cannot be read: \(error.message)", help: "remove \(root), and build again")
     }
     guard let status else {
-      if case .registry? = step.image {
+      let isFetched = if case .registry? = step.image { true } else { step.download != nil }
+      if isFetched {
         throw Diagnostic(
           ShippingRules.notBuilt, "\(step.subject) has not been fetched", at: step.output.span,
           help: "run `\(imagegen: .build)`; `deploy` does that too")
@@ -252,9 +270,10 @@ public final class BuiltOutputs: Sendable {
       found = Content(files: try ScannedFile.scan([member], rule: rule) { $0.path }, directory: nil)
     }
     guard !found.files.isEmpty else {
-      throw ShippingFlaw(rule, "has no files", help: "correct the build step")
+      throw ShippingFlaw(rule, "has no files", help: placed.step.remedy)
     }
-    found.flaws += outgoing(found, of: placed.step).flaws
+    // What anyone can download has none of the operator's secrets in it.
+    if placed.step.download == nil { found.flaws += outgoing(found, of: placed.step).flaws }
     return found
   }
 
@@ -268,4 +287,9 @@ public final class BuiltOutputs: Sendable {
     Diagnostic(
       ShippingRules.failedBuild, "\(step.subject) \(message)", at: step.output.span, help: help)
   }
+}
+
+extension BuildStep {
+  /// What to do about an output that is of no use.
+  fileprivate var remedy: String { download == nil ? "correct the build step" : "correct `url` or `executable`" }
 }

@@ -57,6 +57,7 @@ struct Activation {
     UnitHolds(context: context).releaseAll()
     try settings.reloadConfinement()
     try UnitReload(context: context).run(removing: release.managedUnits.sorted(), of: release)
+    try settings.updateGroupsAndDirectories()
     try settings.apply(reloading: unsettled.reloads)
     // A unit that is still enabled without the release is the host's own, which the release had set aside.
     let remainingLinks = release.enablingLinks.keys.filter { path in

@@ -25,6 +25,18 @@ struct SystemSettings {
     }
   }
 
+  /// Sets up the release's groups and directories. A failure does not stop a rollback.
+  func updateGroupsAndDirectories() throws(InstallerError) {
+    do throws(InstallerError) {
+      try People(context: context).updateGroups(for: new)
+      var directories = try DeclaredDirectories(context.tree)
+      try directories.update(for: new)
+    } catch {
+      guard isRollback else { throw InstallerError(.rolledBack, error.messageWithSubject, cause: error) }
+      context.console.log(.warning, error.messageWithSubject)
+    }
+  }
+
   /// Applies the settings of sshd, the kernel and apt. `units` are the system's units whose files have changed.
   func apply(reloading units: [String]) throws(InstallerError) {
     guard context.isRunningSystem else { return }

@@ -95,6 +95,7 @@ final class UnitTransition {
     try settings.reloadConfinement()
     try files.createDirectories()
     try files.updateDataOwners(isRollback: plan.isRollback)
+    try settings.updateGroupsAndDirectories()
     // The tasks of a deferred service run before it starts, and read its files.
     try files.renderFiles(readBy: plan.firewall + plan.starting + plan.deferred + plan.reloading)
     try settings.apply(reloading: plan.systemReloads)

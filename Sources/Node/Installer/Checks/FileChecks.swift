@@ -68,7 +68,8 @@ final class FileChecks: NodeCheck {
       !unknownTrees.contains { $0.encloses(path) }
     }
     let paths = linkedPaths + manifest.host.madeFiles + inspection.newSecrets.keys.sorted()
-    return paths.filter { activeLinks[$0] == nil && !activeRenderedFiles.contains($0) }
+    let takenPaths = activeRenderedFiles + (active?.manifest.baseline.replacedPaths ?? [])
+    return paths.filter { activeLinks[$0] == nil && !takenPaths.contains($0) }
   }
 
   private static func isReservedForInstaller(_ path: String) -> Bool {
@@ -112,7 +113,7 @@ final class FileChecks: NodeCheck {
   private func reportForeignFiles(at paths: [String]) {
     let secretPaths = Set(manifest.secrets.map { $0.path })
     let pristinePaths = context.findPackageManager()?.findPristineFiles(among: paths) ?? []
-    for path in paths where !pristinePaths.contains(path) {
+    for path in paths where !pristinePaths.contains(path) && !manifest.setsTimeZone(in: path) {
       addFinding(
         .foreignFile, "a file that does not come from a bundle is in the way", subject: path,
         help: secretPaths.contains(path)

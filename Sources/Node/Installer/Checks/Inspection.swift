@@ -93,6 +93,7 @@ final class Inspection {
     if bundle != nil { try UnitChecks(inspection: self).run() }
     if bundle != nil || options.secretsDirectory != nil { try CertificateChecks(inspection: self).run() }
     try FileChecks(inspection: self).run()
+    try BaselineChecks(inspection: self).run()
     try DataOwnerCheck(inspection: self).run()
     try StateAccessCheck(inspection: self).run()
     if context.isRunningSystem { try LiveChecks(inspection: self).run() }

@@ -9,6 +9,7 @@ final class LiveChecks: NodeCheck {
       manifest.ports.contains { Self.port($0, claims: number, transport: transport) }
     }
     checkPorts(against: sockets)
+    try checkListenersThatWouldBeCutOff()
     try checkAddresses()
     checkClock()
     PeerChecks(inspection: inspection).run(localSockets: sockets)
@@ -47,6 +48,8 @@ final class LiveChecks: NodeCheck {
     for socket in sockets {
       let port = manifest.ports.first { Self.port($0, claims: socket.port, transport: socket.transport) }
       guard let port else { continue }
+      // A service may declare the port of a tunnel, whose socket is the kernel's.
+      if socket.transport == "udp", socket.isOfKernel { continue }
       // A listener on the loopback interface, such as systemd-resolved, leaves the node's other addresses free.
       if socket.isLoopback, let address = port.address, !Self.isLoopbackOrWildcard(address) { continue }
       // A program picks free ports from its range, and the firewall leaves the loopback interface alone.
@@ -65,6 +68,36 @@ final class LiveChecks: NodeCheck {
           ? "stop that process, or use another port for the service"
           : "name that unit in `existing-unit` or `replaces`, or use another port for the service")
     }
+  }
+
+  /// Checks that a release which turns `firewall: closed` on declares the ports of all programs that keep running.
+  ///
+  /// A downgrade serves as a rollback, which is never refused because of a port.
+  private func checkListenersThatWouldBeCutOff() throws(InstallerError) {
+    guard manifest.baseline.closesOtherPorts, active?.manifest.baseline.closesOtherPorts != true,
+      manifest.sequence >= active?.manifest.sequence ?? 0
+    else { return }
+    let change = ReleaseChange(from: active?.manifest, to: manifest, secrets: [], oldTexts: { _ in nil })
+    let endingUnits = change.restarts + change.stops + manifest.host.masks + findStoppingPackageUnits()
+    for listener in try UndeclaredListeners(tree: tree, manifest: manifest).find(exceptUnits: endingUnits) {
+      let port = "\(listener.transport) port \(listener.port)"
+      addFinding(
+        .cutOffListener, "the firewall would cut off \(listener.unit ?? "the kernel"), which listens on \(port)",
+        help: help(forKeeping: listener))
+    }
+  }
+
+  /// Returns the lines of a profile that open a listener's port, or give it up.
+  private func help(forKeeping listener: InstallerStatus.Listener) -> String {
+    if ["ssh.service", "ssh.socket"].contains(listener.unit) { return "set `access: {port: \(listener.port)}`" }
+    let isInRelease = manifest.units.contains { $0.startedNames.contains(listener.unit ?? "") }
+    let isSystemUnit = listener.unit.map { !$0.hasSuffix(".scope") } ?? false
+    let place =
+      isInRelease
+      ? "its service"
+      : isSystemUnit ? "a service with `existing-unit: \(listener.unit ?? "")`" : "the service that it belongs to"
+    let entry = "port-\(listener.port): {\(listener.transport): \(listener.port), from: [clients]}"
+    return "to keep it open, add `\(entry)` to the `ports` of \(place); with `from: [local]`, you give it up"
   }
 
   /// Returns whether a socket belongs to the port's own service, which already runs on a NixOS node.

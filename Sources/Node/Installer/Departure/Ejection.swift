@@ -52,7 +52,7 @@ struct Ejection {
   /// Returns the release's paths that only the installer or a rollout uses.
   private func installerOnlyPaths() -> Set<String> {
     let unitPaths = firstBootUnits.map { NodePaths.unitDirectory + $0 }
-    let recipePaths = manifest.host.madeFiles.map { FileRecipe.path(of: $0) }
+    let recipePaths = (manifest.host.madeFiles + manifest.baseline.paths).map { FileRecipe.path(of: $0) }
     let knownPaths = unitPaths + recipePaths + HostChanges.upgradeHolds + [FirstBootPlan.path]
     return release.paths.filter { path in
       if knownPaths.contains(path) || NodePaths.parent(of: path) == HostChanges.taskStamps { return true }

@@ -60,6 +60,8 @@ struct Removal {
     }
     try obsoleteFiles.discard()
     try HostsFile(tree: tree).update(for: nil)
+    try ReplacedPaths.update(in: tree, for: nil)
+    try SystemSettings(context: context, old: release, new: nil, isRollback: true).updateGroupsAndDirectories()
     try removeTemporaryRenderedFiles()
     context.findPackageManager()?.markPackagesAsAutomatic(notUsedBy: [])
     let retiredUnits = try removeRetirementConditions()
@@ -72,9 +74,8 @@ struct Removal {
 
   /// Returns the absolute paths of the host's files that the release has replaced or, like /etc/hosts, added to.
   private func findReturningFiles() throws(InstallerError) -> [String] {
-    let paths = try ObsoleteFiles(tree, of: release, replacedBy: nil).findReturningFiles().map {
-      "/" + $0.path
-    }
+    let files = try ObsoleteFiles(tree, of: release, replacedBy: nil).findReturningFiles().map { $0.path }
+    let paths = (files + (try ReplacedPaths(tree).hiddenPaths)).map { "/" + $0 }
     return HostsFile.isIncluded(in: manifest) ? (paths + ["/" + HostsFile.path]).sorted() : paths
   }
 

@@ -8,6 +8,9 @@ struct Accounts {
 
   private var users: [String: (user: UInt32, group: UInt32)] = [:]
   private var homeDirectories: [String: String] = [:]
+  /// The users whose entries are as a release writes them for an admin.
+  private(set) var adminAccounts: [String] = []
+  private var groups: [String: UInt32] = [:]
   /// The comma-separated names of each group's supplementary members.
   private var memberLists: [(group: UInt32, names: String)] = []
 
@@ -20,10 +23,12 @@ struct Accounts {
       }
       users[name] = (userID, groupID)
       homeDirectories[name] = fields[5]
+      if fields[4] == name, fields[5] == "/home/" + name, fields[6] == "/bin/bash" { adminAccounts.append(name) }
     }
     for fields in Self.parseEntries(in: group) where fields.count == 4 {
       let members = fields[3]
       guard let groupID = UInt32(fields[2]) else { continue }
+      if groups[fields[0]] == nil { groups[fields[0]] = groupID }
       if !members.isEmpty { memberLists.append((groupID, members)) }
     }
   }
@@ -48,6 +53,23 @@ struct Accounts {
     if name == "root" { return (0, 0) }
     guard let entry = users[name] else { return nil }
     return (entry.user, entry.group)
+  }
+
+  /// Returns the ID of a group, or `nil` for an unknown one.
+  func groupID(named name: String) -> UInt32? { name == "root" ? 0 : groups[name] }
+
+  /// Returns the IDs for a file with an owner and possibly a group of its own, and throws if either is unknown.
+  func requireOwner(
+    named name: String, group: String? = nil, of path: String
+  ) throws(InstallerError) -> (user: UInt32, group: UInt32) {
+    guard let owner = owner(named: name) else {
+      throw InstallerError(rule: .account, "no user named \(name)", subject: path)
+    }
+    guard let group else { return owner }
+    guard let groupID = groupID(named: group) else {
+      throw InstallerError(rule: .account, "no group named \(group)", subject: path)
+    }
+    return (owner.user, groupID)
   }
 
   /// Returns the users that have a group as their primary or a supplementary one.

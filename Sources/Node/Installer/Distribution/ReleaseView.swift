@@ -25,12 +25,17 @@ struct ReleaseView {
     let (added, removed) = changedPaths()
     try requirePrivateMountNamespace()
     createServiceDirectories()
+    var declaredDirectories = try DeclaredDirectories(tree)
+    try declaredDirectories.createMissingDirectories(of: staged)
     let replacements = try readReplacements()
     let overlaidDirectories = directoriesToOverlay(
-      for: added + removed + stagedRenderedFiles + [NodePaths.current],
+      for: added + removed + stagedRenderedFiles + (try changedReplacedPaths()) + [NodePaths.current],
       includingStoredRelease: !replacements.isEmpty)
     try mountOverlays(on: overlaidDirectories)
+    var replacedPaths = try ReplacedPaths(tree)
+    try replacedPaths.restore(exceptThoseOf: staged)
     try switchLinks(adding: added, removing: removed)
+    try ReplacedPaths.update(in: tree, for: staged)
     if let active { try WrittenFileMove(in: tree, to: staged).linkFiles(of: active, isView: true) }
     try writeReplacements(replacements)
     try RenderedFiles(tree: tree, release: staged).render(stagedRenderedFiles)
@@ -48,6 +53,14 @@ struct ReleaseView {
     let activePaths = activeLinks.keys.filter { !$0.hasPrefix(NodePaths.unitDirectory) } + activeRenderedFiles
     let removed = activePaths.filter { stagedLinks[$0] == nil && !stagedRenderedFiles.contains($0) }
     return (added.sorted(), removed)
+  }
+
+  /// Returns the paths of the profile's links and absent files that the switch would change.
+  private func changedReplacedPaths() throws(InstallerError) -> [String] {
+    let next = staged.manifest.baseline.replacedPaths
+    let present = active?.manifest.baseline.replacedPaths ?? []
+    let changed = present.filter { !next.contains($0) } + next.filter { !present.contains($0) }
+    return changed + (try ReplacedPaths.findDifferences(in: tree, from: staged))
   }
 
   /// Throws if the process shares the mount namespace of process 1.

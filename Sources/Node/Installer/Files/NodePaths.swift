@@ -30,6 +30,12 @@ enum NodePaths {
   static let hostUnits: String = "etc/imagegen/host-units"
   /// The record of `SetAsideFiles`.
   static let setAside: String = "etc/imagegen/set-aside"
+  /// The record of `ReplacedPaths`.
+  static let replacedPaths: String = "etc/imagegen/replaced-paths"
+  /// The record of `DeclaredDirectories`.
+  static let directoryRights: String = "etc/imagegen/directory-rights"
+  /// The record of the memberships that `People` has granted.
+  static let grantedGroups: String = "etc/imagegen/granted-groups"
   /// The directory of systemd's units, with a trailing slash.
   static let unitDirectory: String = ReleaseChange.unitFolder
   /// The directory for drop-ins that belong to no release and outlast a reboot.
@@ -40,7 +46,7 @@ enum NodePaths {
   /// The installer's own files, which no bundle may contain.
   static let reservedFiles: [String] = [
     lock, transactionLog, sequenceFloor, current, previous, staged, unconfirmed, hostUnits, setAside,
-    DeparturePlan.marker,
+    replacedPaths, directoryRights, grantedGroups, DeparturePlan.marker,
   ]
   /// The suffix of a file or link that is about to be renamed into place. Recovery relies on it.
   static let temporarySuffix: String = ".new"

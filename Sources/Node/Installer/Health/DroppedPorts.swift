@@ -20,7 +20,12 @@ struct DroppedPorts {
     let rules = old.readFileIfPossible(at: BundleManifest.Unit.firewallRules, in: tree)
     // Rules that cannot be read may have closed any of the old release's ports.
     let closedPorts = rules.map { ClosedPorts.all(of: old.manifest, rules: $0) } ?? old.manifest.ports
-    ports = new.manifest.ports.reduce(closedPorts) { dropped, declared in
+    // A closed firewall opens only the ports of ssh when they are no longer declared.
+    let baseline = new.manifest.baseline
+    let exposedPorts = closedPorts.filter { port in
+      !baseline.closesOtherPorts || baseline.sshPorts.contains { port.contains($0, transport: "tcp") }
+    }
+    ports = new.manifest.ports.reduce(exposedPorts) { dropped, declared in
       dropped.flatMap { Self.parts(of: $0, outside: declared) }
     }
     self.tree = tree

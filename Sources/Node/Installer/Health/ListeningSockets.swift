@@ -10,10 +10,15 @@ enum ListeningSockets {
     let isLoopback: Bool
     /// Whether the socket listens on all addresses.
     let isWildcard: Bool
+    /// Its IPv4 address as the kernel's tables have it, or `nil` for an IPv6 socket.
+    let ipv4Address: UInt32?
     /// The target of the socket's links in /proc/PID/fd, which is `socket:[INODE]`.
     fileprivate let linkTarget: String
     /// The units whose processes have the socket open.
     fileprivate(set) var holders: [String] = []
+
+    /// Whether the kernel has opened the socket for itself, as it does for WireGuard.
+    var isOfKernel: Bool { linkTarget == "socket:[0]" }
 
     /// The innermost unit of the last process that was found to have the socket open.
     var owner: String? { holders.last }
@@ -26,6 +31,14 @@ enum ListeningSockets {
       // A package's unit may only stand for its instances and its socket, as postgresql.service and ssh.service do.
       let parentServices = holders.map { Self.parentService(of: $0) }
       return units.first(where: holders.contains) ?? units.first(where: parentServices.contains)
+    }
+
+    /// Returns the unit that a person would name: the socket unit if systemd itself holds the socket, or else `owner`.
+    func findResponsibleUnit(in tree: NodeTree) throws(InstallerError) -> String? {
+      guard let unit = holders.last(where: { $0 != "init.scope" }) else {
+        return holders.isEmpty ? nil : try querySocketUnits(in: tree).first { $0.hasSuffix(".socket") }
+      }
+      return unit
     }
 
     /// Returns the fields that `systemctl list-sockets` prints for this port: addresses, socket units and the units they start.
@@ -67,18 +80,19 @@ enum ListeningSockets {
   ///
   /// If any socket matches, this reads the file descriptors of every process.
   static func find(
-    in tree: NodeTree, where isIncluded: (_ transport: String, _ port: Int) -> Bool
+    in tree: NodeTree, includingLoopback: Bool = true, where isIncluded: (_ transport: String, _ port: Int) -> Bool
   ) throws(InstallerError) -> [Socket] {
     guard let processID = try tree.link("proc/self") else { return [] }
     let directory = "proc/\(processID)/net"
     var sockets: [Socket] = []
     for transport in ["tcp", "udp"] {
       for listener in try listListeners(of: transport, tablesAt: directory, in: tree)
-      where isIncluded(transport, listener.port) {
+      where isIncluded(transport, listener.port) && (includingLoopback || !isLoopback(listener.address)) {
         sockets.append(
           Socket(
             transport: transport, port: listener.port, isLoopback: isLoopback(listener.address),
-            isWildcard: listener.address.allSatisfy { $0 == 0 }, linkTarget: "socket:[\(listener.inode)]"))
+            isWildcard: listener.address.allSatisfy { $0 == 0 },
+            ipv4Address: listener.address.count == 1 ? listener.address[0] : nil, linkTarget: "socket:[\(listener.inode)]"))
       }
     }
     guard !sockets.isEmpty else { return [] }

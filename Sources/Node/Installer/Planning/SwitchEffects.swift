@@ -19,20 +19,20 @@ struct SwitchEffects {
     plan.stayingPackages = (old?.manifest.host.packages ?? []).filter { !new.host.packages.contains($0) }
     KernelSettings(tree: tree).describeChanges(
       from: old?.manifest.kernelSettings ?? [], to: new.kernelSettings, in: &plan)
-    plan.granted = new.logins(notIn: old?.manifest).map { Self.name(of: $0) }
-    plan.revoked = (old?.manifest.logins(notIn: new) ?? []).map { Self.name(of: $0) }
+    let oldGrants = old?.manifest.grants ?? Grants([])
+    plan.granted = new.grants.gains(over: oldGrants)
+    plan.revoked = oldGrants.gains(over: new.grants)
   }
 
   /// Corrects the plan of a rollback, which leaves the users' own `authorized_keys` as they are.
   func keepOwnKeys(leadingTo new: BundleManifest, in plan: inout ReleasePlan) throws(InstallerError) {
     for login in old?.manifest.logins(notIn: new) ?? [] {
       guard try AuthorizedKeys.hasUnrestrictedKey(for: login, in: tree) else { continue }
-      plan.stayingLogins.append(Self.name(of: login))
-      plan.revoked.removeAll { $0 == Self.name(of: login) }
+      let name = old?.manifest.grant(for: login).text ?? ""
+      plan.stayingLogins.append(name)
+      plan.revoked.removeAll { $0 == name }
     }
   }
-
-  private static func name(of login: BundleManifest.Login) -> String { "\(login.user): \(login.label)" }
 
   /// Returns the next release's changes to lines that do not take effect, because `keep` leaves those lines to a daemon.
   func findHeldLines(

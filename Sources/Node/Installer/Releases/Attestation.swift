@@ -44,6 +44,7 @@ struct Attestation {
         Difference(path: HostsFile.path, reason: "the release's names were changed or contradicted"))
     }
     differences += try findLinkDifferences(using: walk)
+    differences += try findBaselineDifferences(accounts: accounts)
     differences += try Self.findForeignDropIns(in: tree, for: release.manifest).map {
       Difference(path: $0, reason: "drop-in that does not come from a bundle")
     }
@@ -60,6 +61,8 @@ struct Attestation {
     for path in release.links.keys + release.manifest.files.map({ $0.path }) {
       installedPaths[NodePaths.stored(path, in: release.id)] = path
     }
+    // Units know the links, absent paths and directories by the files that describe them.
+    for path in release.manifest.baseline.paths { installedPaths[path] = FileRecipe.path(of: path) }
     let trees = release.manifest.trees
     let editedPaths = differingPaths.map { path -> String in
       let installedPath = installedPaths[path] ?? release.path(ofStored: path) ?? path
@@ -105,8 +108,23 @@ struct Attestation {
         at: storedPath, in: tree, digest: file.digest, mode: UInt32(file.mode),
         owner: accounts.owner(named: file.owner)?.user)
       differences += reasons.map { Difference(path: storedPath, reason: $0) }
+      if reasons.isEmpty, let group = file.group, try tree.status(storedPath)?.group != accounts.groupID(named: group) {
+        differences.append(Difference(path: storedPath, reason: "group differs from the signed release"))
+      }
     }
     return differences
+  }
+
+  /// Returns a difference for each link, absent path and directory of the profile that is not as declared.
+  private func findBaselineDifferences(accounts: Accounts) throws(InstallerError) -> [Difference] {
+    let replaced = try ReplacedPaths.findDifferences(in: tree, from: release).map { path in
+      let isLink = release.manifest.baseline.links[path] != nil
+      return Difference(path: path, reason: isLink ? "not the link that the release has" : "exists, but should be absent")
+    }
+    let directories = try DeclaredDirectories.findDifferences(in: tree, from: release, accounts: accounts).map {
+      Difference(path: $0, reason: "not a directory with the owner, group and mode that the release has")
+    }
+    return replaced + directories
   }
 
   /// Returns a difference for each stored secret that is missing or has the wrong mode.

@@ -74,4 +74,24 @@ extension BundleManifest {
     let links = Set(treeLinks)
     return paths.filter { !links.containsAncestor(of: $0) } + treeLinks
   }
+
+  /// The rendered files, links and directories that lie in a directory of the release's code, or below one.
+  ///
+  /// A directory that has files of the release in it is left out, because the release has a directory there itself.
+  var hostPathsBesideCode: [String] {
+    let candidates = host.madeFiles + baseline.links.keys + baseline.directories.map { $0.path }
+    guard !candidates.isEmpty else { return [] }
+    let ownPaths = files.map { $0.path } + secrets.map { $0.path }
+    // A top-level directory, such as /etc, belongs to no program.
+    let codeDirectories = Set(
+      files.map { $0.tree == nil ? NodePaths.parent(of: $0.path) : $0.path }.filter { $0.utf8.contains(ASCII.slash) })
+    let ownDirectories = Set(ownPaths.flatMap(NodePaths.ancestors))
+    let paths = Set(candidates.filter { codeDirectories.containsAncestor(of: $0) && !ownDirectories.contains($0) })
+    return paths.filter { !paths.containsAncestor(of: $0) }.sorted()
+  }
+
+  /// Returns whether a path is the file in which the release names its time zone.
+  func setsTimeZone(in path: String) -> Bool {
+    path == HostBaseline.timeZoneFile && baseline.links[HostBaseline.timeZoneLink] != nil
+  }
 }

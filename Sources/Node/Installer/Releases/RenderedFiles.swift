@@ -46,11 +46,9 @@ struct RenderedFiles {
     let content = try Self.makeContent(
       from: recipe, for: path, replacing: input.content, overwriting: input.overwrittenEntries,
       readSecret: { readSecret(at: $0) })
-    guard let owner = accounts.owner(named: recipe.owner) else {
-      throw InstallerError(rule: .account, "no user named \(recipe.owner)", subject: path)
-    }
+    let owner = try accounts.requireOwner(named: recipe.owner, group: recipe.group, of: path)
     if content == currentContent, let status = try tree.status(path), status.owner == owner.user,
-      status.mode == UInt32(recipe.mode)
+      status.group == owner.group, status.mode == UInt32(recipe.mode)
     {
       return
     }

@@ -32,8 +32,13 @@ struct PreparedRelease {
     }
   }
 
-  /// Creates the accounts that files of sysusers.d(5) declare.
+  /// Creates the accounts that files of sysusers.d(5) declare, and then those of the release's people.
   private func createAccounts(declaredIn files: [String]) throws(InstallerError) {
+    try createSystemAccounts(declaredIn: files)
+    try People(context: context).createAccounts(of: release.manifest)
+  }
+
+  private func createSystemAccounts(declaredIn files: [String]) throws(InstallerError) {
     guard !files.isEmpty else { return }
     // Given a relative path, systemd-sysusers(8) would look for the file among the system's own.
     let prefix = context.isRunningSystem ? "/" : context.options.root + "/"

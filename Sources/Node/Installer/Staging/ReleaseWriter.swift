@@ -18,7 +18,7 @@ struct ReleaseWriter {
     let destination: String
 
     /// Whether it has to wait for the release's accounts, because its owner may be one of them.
-    var needsAccounts: Bool { file.owner != "root" && !ReleaseWriter.declaresAccounts(file) }
+    var needsAccounts: Bool { (file.owner != "root" || file.group != nil) && !ReleaseWriter.declaresAccounts(file) }
   }
 
   /// The size above which equal files share a hard link.
@@ -81,7 +81,20 @@ struct ReleaseWriter {
     try writeFiles(
       files.filter { $0.needsAccounts }, secrets: secrets.filter { $0.secret.owner != "root" },
       accounts: try Accounts(tree), appendingTo: &writtenFiles)
+    try linkHostPaths()
     return writtenFiles
+  }
+
+  /// Links the paths that only the host has into the release.
+  ///
+  /// Code resolves its own path into the release, and looks there for a file with a secret that lies beside it.
+  private func linkHostPaths() throws(InstallerError) {
+    for path in release.manifest.hostPathsBesideCode {
+      let link = stagingPath(for: path)
+      guard try tree.find(link) == nil else { continue }
+      try tree.makeDirectories(NodePaths.parent(of: link))
+      try tree.makeLink("/" + path, at: link)
+    }
   }
 
   // MARK: Directories
@@ -148,7 +161,7 @@ struct ReleaseWriter {
     let walk = FolderWalk(tree)
     for (index, pending) in files.enumerated() {
       let file = pending.file
-      let owner = try Self.requireOwner(named: file.owner, of: file.path, in: accounts)
+      let owner = try accounts.requireOwner(named: file.owner, group: file.group, of: file.path)
       if let equalFile = findHardLinkSource(for: file, owner: owner.user, earlierFiles: files[..<index]),
         tree.linkFile(equalFile, at: pending.destination)
       {
@@ -158,21 +171,11 @@ struct ReleaseWriter {
       writtenFiles.append(StagedFileVerifier.File(path: file.path, size: file.size, digest: file.digest))
     }
     for staged in secrets {
-      let owner = try Self.requireOwner(named: staged.secret.owner, of: staged.secret.path, in: accounts)
+      let owner = try accounts.requireOwner(named: staged.secret.owner, of: staged.secret.path)
       let path = releaseDirectory + "/files/" + staged.secret.path
       try tree.createFile(
         path, with: staged.bytes, mode: UInt32(staged.secret.mode), owner: owner, isDurable: false)
     }
-  }
-
-  /// Returns the user and group IDs of a file's owner, and throws if there is no such user.
-  private static func requireOwner(
-    named name: String, of path: String, in accounts: Accounts
-  ) throws(InstallerError) -> (user: UInt32, group: UInt32) {
-    guard let owner = accounts.owner(named: name) else {
-      throw InstallerError(rule: .account, "no user named \(name)", subject: path)
-    }
-    return owner
   }
 
   /// Returns the path of an equal file on the node to create a hard link to, or `nil` if the file is to be copied.
@@ -180,7 +183,7 @@ struct ReleaseWriter {
     for file: BundleManifest.File, owner: UInt32, earlierFiles: ArraySlice<PendingFile>
   ) -> String? {
     if case .installed(let original) = source { return NodePaths.stored(file.path, in: original.id) }
-    guard file.size > Self.hardLinkThreshold else { return nil }
+    guard file.size > Self.hardLinkThreshold, file.group == nil else { return nil }
     if let copy = keptBlobs.findCopy(of: file), copy.status.mode == UInt32(file.mode),
       copy.status.owner == owner
     {
@@ -188,6 +191,7 @@ struct ReleaseWriter {
     }
     let equalFile = earlierFiles.first { earlier in
       earlier.file.digest == file.digest && earlier.file.mode == file.mode && earlier.file.owner == file.owner
+        && earlier.file.group == nil
     }
     return equalFile?.destination
   }

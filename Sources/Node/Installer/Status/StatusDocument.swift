@@ -33,6 +33,7 @@ struct StatusDocument {
       isSynchronised: tree.calls.isClockSet() > 0)
     if context.isRunningSystem, tree.calls.user() == 0 {
       status.services = state.active.map { probeServices(of: $0) }
+      status.undeclaredListeners = state.active.map { findUndeclaredListeners(beside: $0) } ?? []
     }
     status.keys = state.keys
     status.lostSettings = state.lostSettings
@@ -67,6 +68,19 @@ struct StatusDocument {
       }
       service.since = timestamp(microsecondsSinceBoot: states.first { $0.unit.name == service.unit }?.entered)
       return service
+    }
+  }
+
+  /// Returns the programs, other than sshd, that a firewall which is not `closed` leaves open to everyone.
+  private func findUndeclaredListeners(beside release: InstalledRelease) -> [InstallerStatus.Listener] {
+    guard release.units.contains(where: { $0.role == .firewall }), !release.manifest.baseline.closesOtherPorts
+    else { return [] }
+    do throws(InstallerError) {
+      return try UndeclaredListeners(tree: tree, manifest: release.manifest)
+        .find(exceptUnits: [BundleManifest.HostChanges.sshUnit])
+    } catch {
+      context.console.log(.warning, "cannot list the open ports: " + error.message)
+      return []
     }
   }
 

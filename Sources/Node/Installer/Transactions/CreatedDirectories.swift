@@ -10,7 +10,7 @@ struct CreatedDirectories {
   /// Call it before the release is staged, because a `ReleaseView` creates them too.
   func recordMissingDirectories(for release: InstalledRelease) throws(InstallerError) {
     let recorded = Set(try tree.readLines(in: NodePaths.createdDirectories) ?? [])
-    let needed = Set(release.paths.flatMap { NodePaths.ancestors(of: $0) })
+    let needed = Set((release.paths + release.manifest.baseline.paths).flatMap { NodePaths.ancestors(of: $0) })
     var updated = recorded
     for directory in needed.subtracting(recorded) where try tree.find(directory)?.kind != .directory {
       updated.insert(directory)
@@ -25,7 +25,7 @@ struct CreatedDirectories {
     guard let recorded = try tree.readLines(in: NodePaths.createdDirectories) else { return }
     var needed: Set<String> = []
     if let release {
-      let dataPaths = release.dataDirectories(in: tree).map { $0.path }
+      let dataPaths = release.dataDirectories(in: tree).map { $0.path } + release.manifest.baseline.paths
       needed = Set((Array(release.paths) + dataPaths).flatMap { NodePaths.ancestors(of: $0) } + dataPaths)
     }
     for directory in recorded.sorted().reversed() where !needed.contains(directory) {

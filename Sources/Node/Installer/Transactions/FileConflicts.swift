@@ -8,6 +8,8 @@ struct FileConflicts {
   let new: InstalledRelease
 
   private var tree: NodeTree { context.tree }
+  /// The paths at which the old release has a link of its profile, or nothing. They are free by the time of the switch.
+  private var replacedPaths: [String] { old?.manifest.baseline.replacedPaths ?? [] }
 
   /// Returns the paths of the host's files and local edits that are in the new release's way.
   /// There are none unless a rule against them is skipped.
@@ -37,7 +39,7 @@ struct FileConflicts {
         foreign.insert(path)
       }
     }
-    return foreign
+    return foreign.subtracting(replacedPaths)
   }
 
   /// Returns the paths at which the host has got its own files back, and that a rollback's release needs again.
@@ -47,7 +49,7 @@ struct FileConflicts {
     let oldPaths = old?.paths ?? []
     let newPaths = new.paths
     var returned: [String] = []
-    for path in try SetAsideFiles(tree).hostFilePaths where !oldPaths.contains(path) {
+    for path in try SetAsideFiles(tree).hostFilePaths where !oldPaths.contains(path) && !replacedPaths.contains(path) {
       let isInTheWay = newPaths.contains(path) || (new.owns(dropIn: path) && old?.owns(dropIn: path) != true)
       if isInTheWay, try tree.find(path) != nil { returned.append(path) }
     }
@@ -74,13 +76,17 @@ struct FileConflicts {
         hiddenNames[path] = ObsoleteFiles.packageBackupPath(for: path)
       }
     }
-    guard let packages = context.findPackageManager() else { return hiddenNames }
+    // The host's file returns just before the switch, and has to make way again.
+    for path in try ReplacedPaths(tree).hiddenPaths where new.paths.contains(path) {
+      hiddenNames[path] = ObsoleteFiles.packageBackupPath(for: path)
+    }
     var occupied: [String] = []
     for path in new.linkedFiles + newRendered
-    where oldLinks[path] == nil && !oldRendered.contains(path) && hiddenNames[path] == nil {
+    where oldLinks[path] == nil && !oldRendered.contains(path) && hiddenNames[path] == nil && !replacedPaths.contains(path) {
       if try tree.find(path) != nil { occupied.append(path) }
     }
-    for path in packages.findPristineFiles(among: occupied) {
+    let pristinePaths = context.findPackageManager()?.findPristineFiles(among: occupied) ?? []
+    for path in occupied where pristinePaths.contains(path) || new.manifest.setsTimeZone(in: path) {
       hiddenNames[path] = ObsoleteFiles.packageBackupPath(for: path)
     }
     return hiddenNames

@@ -114,7 +114,7 @@ enum Recovery {
       try WrittenFileMove(in: tree, to: old?.reloaded(from: tree)).moveFiles()
     }
     if deletingRelease { try transaction.removeUnusedReleases() }
-    if new != nil { transaction.updateHostsFileIfPossible(for: old) }
+    if new != nil { transaction.updateHostFilesIfPossible(for: old) }
     // Without the log nobody would repeat these steps, so they must be on the disk first.
     try tree.sync(NodePaths.stateDirectory)
     try transaction.log.remove()

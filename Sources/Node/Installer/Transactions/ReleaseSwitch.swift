@@ -68,6 +68,7 @@ final class ReleaseSwitch {
     try commit(isRollback: isRollback)
     if !managesUnits {
       try RenderedFiles(tree: tree, release: new).render(new.manifest.host.madeFiles, isFinal: true)
+      try SystemSettings(context: context, old: old, new: new, isRollback: isRollback).updateGroupsAndDirectories()
     }
   }
 

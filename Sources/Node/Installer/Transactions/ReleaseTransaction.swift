@@ -159,6 +159,8 @@ struct ReleaseTransaction {
     if let old, !old.treeLinks.isEmpty, try !DiskReserve(tree: tree).lacksSpace(toCopy: new) {
       try writtenFileMove.linkFiles(of: old)
     }
+    var replacedPaths = try ReplacedPaths(tree)
+    try replacedPaths.restore(exceptThoseOf: new)
     try renameConflictingFiles()
     let walk = FolderWalk(tree)
     try createDirectoriesAndLinks(using: walk)
@@ -166,6 +168,7 @@ struct ReleaseTransaction {
     try tree.sync(NodePaths.stateDirectory)
     try ObsoleteFiles(tree, of: old, replacedBy: new).park()
     try HostsFile(tree: tree).update(for: new)
+    try ReplacedPaths.update(in: tree, for: new)
     try writtenFileMove.moveFiles()
     return writtenFileMove.firstError
   }
@@ -205,7 +208,7 @@ struct ReleaseTransaction {
       try WrittenFileMove(in: tree, to: new).moveFiles(fromReleases: [old.id])
       try CreatedDirectories(tree: tree).removeEmptyDirectories(notNeededBy: new)
     }
-    updateHostsFileIfPossible(for: new)
+    updateHostFilesIfPossible(for: new)
     if let old { try setPreviousPointer(to: previousID, afterSwitchFrom: old.id) }
     try raiseSequenceFloor(to: new.manifest.sequence)
     try tree.sync(NodePaths.stateDirectory)
@@ -222,11 +225,12 @@ struct ReleaseTransaction {
     try log.remove()
   }
 
-  /// Updates /etc/hosts for a release, and ignores errors.
+  /// Updates /etc/hosts and the `ReplacedPaths` for a release, and ignores errors.
   ///
-  /// A full disk must not keep a transaction from ending. `attest` then reports the file.
-  func updateHostsFileIfPossible(for release: InstalledRelease?) {
+  /// A full disk must not keep a transaction from ending. `attest` then reports these files.
+  func updateHostFilesIfPossible(for release: InstalledRelease?) {
     _ = ignoringIOErrors { () throws(InstallerError) in try HostsFile(tree: tree).update(for: release) }
+    _ = ignoringIOErrors { () throws(InstallerError) in try ReplacedPaths.update(in: tree, for: release) }
   }
 
   // MARK: Rolling back
@@ -240,6 +244,8 @@ struct ReleaseTransaction {
       let old = try oldID.flatMap { id throws(InstallerError) in
         try InstalledRelease.loadIfSupported(id: id, in: tree)
       }
+      var replacedPaths = try ReplacedPaths(tree)
+      try replacedPaths.restore(exceptThoseOf: old)
       try ObsoleteFiles(tree, of: old, replacedBy: new).restore()
     }
     // The link that was to become `previous` already leads to the old release.

@@ -22,8 +22,11 @@ struct TreeLinks {
     let manifest = bundle.manifest
     guard !manifest.trees.isEmpty else { return [] }
     let dataDirectories = DataDirectory.all(of: manifest, text: readFile).map { $0.path }
-    let writableDirectories = dataDirectories + writableWorkingDirectories(of: manifest, readFile: readFile)
-    let hostPaths = writableDirectories + manifest.host.madeFiles + manifest.secrets.map { $0.path }
+    let writableDirectories =
+      dataDirectories + manifest.baseline.directories.map { $0.path }
+      + writableWorkingDirectories(of: manifest, readFile: readFile)
+    let hostPaths =
+      writableDirectories + manifest.host.madeFiles + manifest.baseline.replacedPaths + manifest.secrets.map { $0.path }
     let links = TreeLinks(
       tree: tree, replacedDirectories: ReplacedDirectories(tree, of: active),
       requiredDirectories: Set(writableDirectories + hostPaths.flatMap(NodePaths.ancestors)))

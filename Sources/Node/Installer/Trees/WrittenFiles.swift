@@ -75,7 +75,8 @@ struct WrittenFiles {
       for entry in entries { try unexpected.markExpected(name: entry.name, in: entry.folder) }
     }
     let ownPaths = release.manifest.files.map { $0.path } + release.manifest.secrets.map { $0.path }
-    for path in ownPaths + release.generatedFiles.keys.sorted() where manifestEntry.encloses(path) {
+    let linkedPaths = release.manifest.hostPathsBesideCode
+    for path in ownPaths + linkedPaths + release.generatedFiles.keys.sorted() where manifestEntry.encloses(path) {
       let relativePath = String(decoding: Array(path.utf8.dropFirst(root.utf8.count + 1)), as: UTF8.self)
       try unexpected.markExpected(path: relativePath)
     }

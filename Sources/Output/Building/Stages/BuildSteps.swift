@@ -28,7 +28,7 @@ public struct BuildSteps {
     guard settings.steps != nil, !part.context.shipping.hasErrors else { return Report() }
     let steps = try collectSteps()
     var report = try run(steps)
-    let commandSteps = steps.filter { $0.step.image == nil }
+    let commandSteps = steps.filter(\.step.runsCommand)
     let sources = part.context.outgoingSources
     guard !report.hasErrors, !(commandSteps.isEmpty && sources.isEmpty) else { return report }
     let fleet = part.context.fleet
@@ -78,7 +78,7 @@ public struct BuildSteps {
       // These errors are reported when the node is generated.
       guard let node = resolved.value?.node, !resolved.report.hasErrors, !part.context.shipping.hasErrors
       else { continue }
-      guard node.outputs.contains(.bundle) else { continue }
+      guard node.shipsResultsOfSteps else { continue }
       seenKinds.insert(kind)
       if mode != .kept { try pinNewImages(of: node) }
       steps += try outputs.steps(of: node).filter { seenSteps.insert([$0.place] + $0.step.excluded).inserted }
@@ -89,7 +89,7 @@ public struct BuildSteps {
   /// Runs `steps` in order until one fails, and returns their findings. Steps that share an output run once.
   private func run(_ steps: [PlacedStep]) throws(CommandFailure) -> Report {
     guard settings.steps != .kept else { return Report() }
-    let outputPaths = steps.filter { $0.step.image == nil }.map(\.step.outputPath)
+    let outputPaths = steps.filter(\.step.runsCommand).map(\.step.outputPath)
     var report = Report()
     var seenOutputs: Set<String> = []
     for step in steps where !report.hasErrors && seenOutputs.insert(step.place).inserted {

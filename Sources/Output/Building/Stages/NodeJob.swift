@@ -57,7 +57,7 @@ struct NodeJob: Sendable {
   /// Returns an error if the output of a build step has vanished since it ran, because the node's bundle would then
   /// contain only a placeholder for it.
   private func findRemovedStepOutput(of node: Node) -> Diagnostic? {
-    guard inputs.settings.steps != nil, node.outputs.contains(.bundle), let step = node.unbuiltStep else {
+    guard inputs.settings.steps != nil, node.shipsResultsOfSteps, let step = node.unbuiltStep else {
       return nil
     }
     return Diagnostic(

@@ -56,6 +56,9 @@ struct StepRun {
   }
 
   private func make() throws(CommandFailure) -> Report {
+    if let download = placed.step.download {
+      return try DownloadStep(placed: placed, download: download, tell: settings.tell).run()
+    }
     guard let image = placed.step.image else {
       return try CommandStep(placed: placed, tell: settings.tell).run()
     }

@@ -104,6 +104,7 @@ enum OptionRules {
         installed with
         """)
     ),
+    ("system.checks", checks),
     ("imagegen.dataDisks", ChangeMeaning(.reboot, "file systems are mounted differently at the next boot")),
     ("imagegen.unlock", ChangeMeaning(.reboot, "disks are unlocked in another way at the next boot")),
     ("imagegen.deploysAsRoot", checks), ("imagegen.existingUnits", checks),

@@ -1,4 +1,5 @@
 internal import Diagnostics
+internal import Digests
 internal import FleetModel
 internal import NodeUnits
 internal import SystemdUnits
@@ -9,18 +10,16 @@ struct NodeServices {
     let path: Sourced<TargetPath>
     let mode: Sourced<FileMode>
     let owner: Sourced<AccountName>
+    /// Its group, or `nil` for the one with its owner's name.
+    let group: Sourced<AccountName>?
     /// The first service that has it.
     let service: Name
     let content: [UInt8]
 
     /// A public file of root's is a link into the store; others are copies with their mode and owner.
-    var isLink: Bool { mode.value == FileMode(0o644) && owner.value == .root }
-    var isInEtc: Bool { path.value.relative.hasPrefix("etc/") }
-    /// Files below /etc are NixOS's own; others are links to such, since nothing else on NixOS writes a file with a mode and
-    /// an owner outside of /etc.
-    var nameInEtc: String {
-      isInEtc ? String(path.value.relative.dropFirst(4)) : "imagegen/" + path.value.relative
-    }
+    var isLink: Bool { mode.value == FileMode(0o644) && owner.value == .root && group == nil }
+    var isInEtc: Bool { path.value.isInEtc }
+    var nameInEtc: String { path.value.nameInEtc }
   }
 
   @Indirect private(set) var node: Node
@@ -47,8 +46,9 @@ struct NodeServices {
       }
       if let file = service.environmentFile { own.append((file.path, file.mode, file.owner)) }
       for (path, mode, owner) in own where declared.insert(path.value).inserted {
-        files[path.value] = contents[path.value].map {
-          File(path: path, mode: mode, owner: owner, service: service.name.value, content: $0)
+        files[path.value] = contents[path.value].map { content in
+          let group = service.files.first { $0.path.value == path.value }?.group
+          return File(path: path, mode: mode, owner: owner, group: group, service: service.name.value, content: content)
         }
       }
     }
@@ -68,14 +68,25 @@ struct NodeServices {
     var packages = Set(
       service.programs.filter { words.contains(.program($0.name.value)) }.compactMap(\.nix?.value))
     let reloaded = service.reloadedPaths ?? []
-    return inputs[service].filter { reloaded.contains($0) == reloading }.flatMap {
+    // The package of a download is unknown until it is fetched, which `review` never does.
+    let digests = service.programs.compactMap(\.build?.download?.digest).filter { _ in !reloading }.map { digest in
+      digest.map { NixExpression.literal($0.description) }
+    }
+    return digests + inputs[service].filter { reloaded.contains($0) == reloading }.flatMap {
       path -> [Sourced<NixExpression>] in
       if let package = programs.package(at: path) {
         return packages.insert(package.attribute).inserted ? [package.expression] : []
       }
+      if let file = service.downloads.first(where: { $0.path.value == path }) {
+        return [Sourced(.reference("config", "environment", "etc", path.nameInEtc, "source"), file.path.origin)]
+      }
+      if let entry = service.pathEntries.first(where: { $0.pathInRelease == path }) {
+        return [Sourced(.literal("\(entry.path.value) is \(entry.summary)"), entry.path.origin)]
+      }
       guard let file = files[path] else { return [] }
       let source = NixExpression.reference("config", "environment", "etc", file.nameInEtc, "source")
-      let rights = file.isLink ? [] : [NixExpression.literal("\(file.mode.value) \(file.owner.value)")]
+      let group = file.group.map { ":\($0.value)" } ?? ""
+      let rights = file.isLink ? [] : [NixExpression.literal("\(file.mode.value) \(file.owner.value)\(group)")]
       return ([source] + rights).map { Sourced($0, file.path.origin) }
     }
   }
@@ -113,4 +124,12 @@ struct NodeServices {
     if let home = account.home { set.add("home", to: .literal(home.description), name.origin) }
     module.add("users", "users", name.value, set: set)
   }
+}
+
+extension TargetPath {
+  var isInEtc: Bool { relative.hasPrefix("etc/") }
+
+  /// The name in `environment.etc`. Files below /etc are NixOS's own; others are links to such, since nothing else on NixOS
+  /// writes a file with a mode and an owner outside of /etc.
+  var nameInEtc: String { isInEtc ? String(relative.dropFirst(4)) : "imagegen/" + relative }
 }

@@ -59,6 +59,8 @@ struct ServiceModule {
         all.add(account, to: &module)
       }
       for file in all.files(of: service) { add(file, to: &module) }
+      for file in service.downloads { file.addOptions(to: &module) }
+      for entry in service.pathEntries { entry.addOptions(to: &module) }
       includeSSHSettings(among: all.files(of: service), in: &module)
       let (links, packages) = all.programs.installed(for: service)
       if let first = links.first {
@@ -208,7 +210,7 @@ struct ServiceModule {
       var set: NixSet = NixSet()
       set.add("mode", file.mode.map(\.description))
       set.add("user", file.owner.map(\.description))
-      set.add("group", file.owner.map(\.description))
+      set.add("group", (file.group ?? file.owner).map(\.description))
       module.add(["environment", "etc", file.nameInEtc], to: .set(set), file.path.origin, startsGroup: true)
     }
     guard !file.isInEtc else { return }

@@ -19,6 +19,8 @@ struct FileSettings {
   private let readPaths: Set<String>
   private let purposes: [String: ChangeMeaning]
   private let systemFiles: [String: SystemFiles.File]
+  /// The directories, links and absent paths, by the paths of the files that describe them.
+  private let pathEntries: [String: PathEntry]
 
   init(node: Node, units: [NodeDescription.Unit]) {
     var report = Report()
@@ -26,6 +28,7 @@ struct FileSettings {
     unitNames = Set(units.map(\.name))
     maskedUnits = Set(node.services.flatMap(\.replacedUnits).map(\.value))
     readPaths = Set(units.flatMap(\.reads))
+    pathEntries = Dictionary(uniqueKeysWithValues: node.pathEntries.map { ($0.pathInRelease.description, $0) })
     purposes = NodeUnits.purposes(ofUnitsOn: node)
     systemFiles = Dictionary(SystemFiles(node: node).files(&report).map { ($0.path, $0) }) { first, _ in first
     }
@@ -44,7 +47,8 @@ struct FileSettings {
       else { return nil }
       let digest =
         headers.hasHeader(at: path) ? ReleaseChange.bodyDigest(of: bytes) : SHA256.digest(of: bytes)
-      let fingerprint = "\(FileMode(artifact.mode)) \(declared[path]?.owner ?? .root) \(digest)"
+      let group = declared[path]?.group.map { ":\($0)" } ?? ""
+      let fingerprint = "\(FileMode(artifact.mode)) \(declared[path]?.owner ?? .root)\(group) \(digest)"
       return explained(Setting(path.description, fingerprint: fingerprint, files: [file]))
     }
   }
@@ -52,7 +56,7 @@ struct FileSettings {
   private var programs: [Setting] {
     var report = Report()
     let files = BundleContents.programs(of: node, report: &report).map {
-      ($0.path, "\($0.mode) \($0.digest)")
+      ($0.path, "\($0.mode) \($0.digest)" + ($0.owner == .root && $0.group == nil ? "" : " \($0.owner):\($0.group ?? $0.owner)"))
     }
     let trees = ShippedTrees(node).all.map { tree in
       (tree.path, tree.members.map { "\($0.path) \($0.directory.digest)" }.joined(separator: " "))
@@ -78,6 +82,13 @@ struct FileSettings {
     if let systemFile = systemFiles[path] {
       setting.meaning = systemFile.meaning
       setting.removal = systemFile.mattersWhenRemoved ? nil : harmlessRemoval
+    } else if let entry = pathEntries[path] {
+      let place = entry.path.value.description
+      let systemMeaning = SystemFileMeaning.meaning(of: place)
+      setting.meaning = systemMeaning ?? ChangeMeaning(.content, "\(place) becomes \(entry.summary)")
+      setting.removal = systemMeaning ?? ChangeMeaning(.content, "leaves \(place) to the host again")
+    } else if path == node.timeZoneRecipe?.path.description {
+      setting.meaning = ChangeMeaning(.content, "sets the time zone")
     } else if let meaning = SystemFileMeaning.meaning(of: path) {
       setting.meaning = meaning
     } else if let unit, maskedUnits.contains(unit) {

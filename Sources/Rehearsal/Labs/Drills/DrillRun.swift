@@ -64,7 +64,7 @@ public struct DrillRun {
   private nonisolated(nonsending) mutating func play(_ drill: Drill) async throws(DrillEnd) -> String {
     switch drill {
     case .update: return try await update().judgeAvailability()
-    case .closedPorts: return try await update().judgePorts()
+    case .closedPorts: return try await update().judgePorts(beside: await fleet.undeclaredPorts())
     case .crash: return try await fleet.crash()
     case .power:
       let time: String = secondsText(milliseconds: try await fleet.cutPower())

@@ -1,3 +1,4 @@
+internal import Bundles
 internal import Diagnostics
 internal import Encodings
 internal import FleetModel
@@ -170,4 +171,19 @@ extension Node {
 extension QuorumGroup {
   /// Whether it has a majority without one of its voters.
   var survivesLoss: Bool { voters.count > majority }
+}
+
+extension DrilledFleet {
+  /// Returns the ports that the nodes' installers find open although no service declares them, as `NODE: PORT (UNIT)`.
+  func undeclaredPorts() async -> [String] {
+    var ports: [String] = []
+    for node in nodes where node.hasFirewall.value && !node.closesOtherPorts {
+      let command = [node.firstBoot.executable.value.description, "status", "--json"]
+      let output = await console(of: node.name.value, command)?.output ?? []
+      let status = (try? JSONReader.parse(output)).flatMap(InstallerStatus.init)
+      let texts = status?.undeclaredListeners.map(\.text) ?? ["unknown ports, as its installer does not answer"]
+      ports += texts.map { "\(node.name.value): \($0)" }
+    }
+    return ports
+  }
 }

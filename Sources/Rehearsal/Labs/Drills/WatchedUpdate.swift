@@ -118,16 +118,21 @@ struct WatchedUpdate: Sendable {
   }
 
   /// The drill `closed-ports`.
-  func judgePorts() throws(DrillEnd) -> String {
+  ///
+  /// - Parameter undeclaredPorts: The ports that no service declares, and on which programs listen for strangers.
+  func judgePorts(beside undeclaredPorts: [String]) throws(DrillEnd) -> String {
+    let undeclared =
+      undeclaredPorts.isEmpty
+      ? "" : "; without `firewall: closed`, strangers reach " + undeclaredPorts.joined(separator: ", ")
     let list = { (ports: [ClosedPort]) -> String in Set(ports.map(\.name)).sorted().joined(separator: ", ") }
     let open: [ClosedPort] = ports.filter { openPorts.contains($0.place) }
     guard open.isEmpty else { throw .failed("a stranger could connect to \(list(open))") }
     let unguarded: String =
       "without `firewall: true`, nothing closes \(list(ports.filter { !$0.isEnforced }))"
-    guard !ports.isEmpty else { throw .skipped("all TCP ports are for clients") }
+    guard !ports.isEmpty else { throw .skipped("all TCP ports are for clients" + undeclared) }
     guard ports.contains(where: \.isEnforced) else { throw .skipped(unguarded) }
     guard failure == nil else { throw .skipped("the update has failed") }
     return "no connection to \(list(ports.filter(\.isEnforced)))"
-      + (ports.allSatisfy(\.isEnforced) ? "" : "; " + unguarded)
+      + (ports.allSatisfy(\.isEnforced) ? "" : "; " + unguarded) + undeclared
   }
 }

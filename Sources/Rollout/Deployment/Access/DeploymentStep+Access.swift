@@ -9,10 +9,10 @@ extension DeploymentStep {
   /// The keys that gain access, each as `USER: FINGERPRINT COMMENT`.
   ///
   /// The installer has the last word on a node that has one, because it also sees the users' own keys.
-  var grantedLogins: [String] { effect?.granted ?? access?.change?.grantedLogins.map(\.description) ?? [] }
+  var grantedLogins: [String] { effect?.granted ?? access?.change?.grantedLogins ?? [] }
 
   /// The keys that lose access.
-  var revokedLogins: [String] { effect?.revoked ?? access?.change?.revokedLogins.map(\.description) ?? [] }
+  var revokedLogins: [String] { effect?.revoked ?? access?.change?.revokedLogins ?? [] }
 
   /// The plan's remarks on who gains and loses access, and on the services that end.
   var accessNotes: [String] {
@@ -22,7 +22,7 @@ extension DeploymentStep {
     }
     switch access {
     case .compared(let change):
-      notes += change.ports.map(\.description)
+      notes += [change.otherPorts].compactMap(\.self) + change.ports.map(\.description)
       notes +=
         change.endedServices.isEmpty ? [] : ["no longer runs " + change.endedServices.joined(separator: ", ")]
     case .unknown(let reason):

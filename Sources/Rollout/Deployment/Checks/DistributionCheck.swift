@@ -36,7 +36,8 @@ struct DistributionCheck {
           for: step, rule: .oneWay, cause: cause, waiverCondition: "the earlier one works with today's data"))
     }
     if let login = target.details?.plan.granted.first {
-      let cause = "\(target.release.version) admits a removed key as \(terminalSafe(login))"
+      let what = login.contains(": SHA256:") ? "admits a removed key as" : "gives a removed right back to"
+      let cause = "\(target.release.version) \(what) \(terminalSafe(login))"
       report.merge(
         rollbackError(for: step, rule: .formerKey, cause: cause, waiverCondition: "the key may log in again"))
     }

@@ -16,6 +16,8 @@ struct SurveyedHost: Sendable {
   /// FLEET/NODE of an earlier `deploy`.
   let identity: String?
   let lacksInterpreter: Bool
+  /// Whether it is known that other machines use nothing on it but ssh.
+  let isIdle: Bool
 }
 
 /// The first contact with the operator's hosts. It changes nothing on them.
@@ -105,7 +107,7 @@ struct HostSurvey: Sendable {
       },
       machine: [answer["machine"], answer["address"], key.shown.text].compactMap(\.self).joined(
         separator: " "),
-      identity: answer["identity"], lacksInterpreter: answer["missing"] != nil)
+      identity: answer["identity"], lacksInterpreter: answer["missing"] != nil, isIdle: answer["idle"] != nil)
   }
 
   private static func failure(_ failure: ConnectionFailure, at host: RemoteHost) -> CommandFailure {

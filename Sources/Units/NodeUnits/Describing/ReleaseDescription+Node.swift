@@ -6,12 +6,15 @@ public import NodeDescriptions
 extension ReleaseDescription {
   /// Describes the release that imagegen generates for a node.
   public init(of node: Node) {
-    let logins = (node.target.isNixOS ? node.nixOSLogins : node.outputs.contains(.files) ? node.logins : [])
+    let logins =
+      node.target.isNixOS
+      ? node.nixOSLogins + node.access.users.map(\.login) : node.outputs.contains(.files) ? node.logins : []
     self.init(
       ports: PortTable(of: node),
       logins: logins.flatMap { login in
-        Set(login.keys.map { LoginKey($0.value).label }).sorted().map {
-          Login(user: login.name.value.description, key: $0)
+        let groups = node.access.users.first { $0.name.value == login.name.value }?.groupNames
+        return Set(login.keys.map { LoginKey($0.value).label }).sorted().map {
+          Login(user: login.name.value.description, key: $0, groups: groups)
         }
       },
       services: node.services.map(\.name.value.description).sorted())
@@ -21,18 +24,17 @@ extension ReleaseDescription {
 extension PortTable {
   fileprivate init(of node: Node) {
     let declared = node.services.flatMap { service in service.ports.map { Entry($0, of: service, on: node) } }
-    let sshPorts = node.access.listeningPorts?.value ?? [22]
     guard node.target.isNixOS else {
-      self.init(declared, hostPorts: sshPorts)
+      self.init(declared, hostPorts: node.sshPorts, closesOtherPorts: node.closesOtherPorts)
       return
     }
     // NixOS opens the ports of sshd itself, unless a service restricts them.
     let restricted = node.restrictsSSHOnNixOS ? node.restrictedSSHPorts.map(\.range.numbers) : []
     let callers: Callers = node.firewall?.value == .modules ? .chosenByModules : .everyone
-    let open = sshPorts.map { $0...$0 }.filter { !restricted.contains($0) }.map {
+    let open = node.sshPorts.map { $0...$0 }.filter { !restricted.contains($0) }.map {
       Entry(PortSet.Member(transport: "tcp", numbers: $0), callers: callers)
     }
-    self.init(declared + open, closesOtherPorts: node.hasFirewall.value)
+    self.init(declared + open, closesOtherPorts: node.closesOtherPorts)
   }
 }
 
@@ -50,7 +52,7 @@ extension PortTable.Entry {
 }
 
 extension Node {
-  /// The accounts of a NixOS node that have keys, beginning with root.
+  /// The accounts of a NixOS node that have keys and can become root, beginning with root.
   ///
   /// Root has the operator's keys even if another account deploys, because nixos-anywhere and recovery log in as root.
   public var nixOSLogins: [Admin] {

@@ -36,6 +36,13 @@ extension NodeDecoder {
         name: Sourced(name, admin.origin),
         keys: admin.value.elements.compactMap { $0.value(as: AccessKeys.publicKey) })
     }
+    access.users = section.section(AccessKeys.users).entries.sorted { $0.key < $1.key }.compactMap { user in
+      guard let name = AccountName(user.key) else { return nil }
+      return Person(
+        name: Sourced(name, user.origin), keys: user.value[PersonKeys.keys],
+        groups: user.value[PersonKeys.groups].sorted { $0.value.description < $1.value.description },
+        userID: user.value[PersonKeys.uid])
+    }
     return access
   }
 

@@ -40,6 +40,7 @@ struct NodeDecoder {
     node.mirrors = decodeMirrors()
     node.hasNetworkFiles = tree[NodeKeys.networkd]
     node.firewall = tree[NodeKeys.firewall]
+    node.timeZone = tree[NodeKeys.timeZone]
     return node
   }
 

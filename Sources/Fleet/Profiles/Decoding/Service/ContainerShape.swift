@@ -7,7 +7,7 @@ enum ContainerShape {
   /// The keys that work beside `container`.
   private static let allowedKeys: KeySelection = .init(keys: [
     ServiceKeys.service, ServiceKeys.container, ServiceKeys.description, ServiceKeys.documentation,
-    ServiceKeys.unitName, ServiceKeys.parameters, ServiceKeys.packages, ServiceKeys.replaces,
+    ServiceKeys.unitName, ServiceKeys.parameters, ServiceKeys.packages, ServiceKeys.repositories, ServiceKeys.replaces,
     ServiceKeys.replacesPackages, ServiceKeys.command, ServiceKeys.requires, ServiceKeys.wants,
     ServiceKeys.after, ServiceKeys.state, ServiceKeys.writes, ServiceKeys.hasData, ServiceKeys.safeToCopy,
     ServiceKeys.mayLose,
@@ -24,7 +24,7 @@ enum ContainerShape {
   .adding([PortKeys.tcp, PortKeys.udp, PortKeys.network, PortKeys.from], inEachOf: ServiceKeys.ports)
   .adding(
     [
-      FileKeys.path, FileKeys.mode, FileKeys.toml, FileKeys.json, FileKeys.env, FileKeys.text,
+      FileKeys.path, FileKeys.mode, FileKeys.toml, FileKeys.json, FileKeys.yaml, FileKeys.env, FileKeys.text,
       FileKeys.source, FileKeys.build, FileKeys.exclude, FileKeys.publicFiles, FileKeys.fill,
     ], inEachOf: ServiceKeys.files)
 

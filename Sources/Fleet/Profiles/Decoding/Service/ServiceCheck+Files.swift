@@ -97,7 +97,11 @@ extension ServiceCheck {
         help: "remove the path to deliver it as a systemd credential, or set a user for the service")
     }
     for (name, file) in tree.namedEntries(in: ServiceKeys.files) {
-      guard let mode = file.explicitValue(of: FileKeys.mode), mode.value.bits & 0o004 == 0 else { continue }
+      guard let mode = file.explicitValue(of: FileKeys.mode), mode.value.bits & 0o004 == 0,
+        PathEntryResolution.kindKey(of: file) == nil
+      else { continue }
+      // Only the node knows which groups an account is in.
+      if user != nil, file.contains(FileKeys.group), mode.value.bits & 0o040 != 0 { continue }
       let defaultOwner = (isCompletedOnNode(file) ? user : nil) ?? FileKeys.owner.defaultValue.value
       let owner = file.explicitValue(of: FileKeys.owner)?.value ?? defaultOwner
       if owner == user, mode.value.bits & 0o400 != 0 { continue }

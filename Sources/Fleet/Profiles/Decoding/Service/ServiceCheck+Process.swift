@@ -43,16 +43,18 @@ extension ServiceCheck {
       // `PayloadInspection` reports a digest without a payload.
       if program.contains(ProgramKeys.sha256) { continue }
       add(
-        ProfileRules.exclusiveKeys, "program \(name.value) needs one of: nix, source, payload, path",
+        ProfileRules.exclusiveKeys, "program \(name.value) needs one of: nix, source, payload, url, path",
         at: program.span,
         help:
-          "set nix (flake attribute), source (files in git), payload (file in this directory) or path (on the host)"
+          "set nix (flake attribute), source (files in git), payload (file in this directory), url (a download) or path (on the host)"
       )
     }
   }
 
   /// Reports `exclude` and `public` in a program or a file that has no `source`.
   private mutating func checkSourceOptionsAreUnset(in node: YAMLNode) {
+    // `DownloadInspection` knows which keys fit a download.
+    guard !node.contains(ProgramKeys.url) else { return }
     if let names = node[written: ProgramKeys.publicFiles], !node.contains(ProgramKeys.payload) {
       add(
         ProfileRules.contradiction, "public only works with source or payload", at: names.span,
@@ -68,6 +70,7 @@ extension ServiceCheck {
   private func hasLocation(_ program: YAMLNode) -> Bool {
     program.contains(ProgramKeys.nix) || program.contains(ProgramKeys.source)
       || program.contains(ProgramKeys.payload) || program.contains(ProgramKeys.path)
+      || program.contains(ProgramKeys.url)
   }
 
   /// Reports keys of `start` that do not fit its type, and an estimate that exceeds the timeout.

@@ -15,12 +15,16 @@ extension ServiceDecoder {
     let source = node[ProgramKeys.source]
     let shippedPath = node[ProgramKeys.payload] ?? node[ProgramKeys.build]?[BuildKeys.output] ?? source
     let shippedFileName = shippedPath?.map { String($0.split(separator: "/").last ?? "") }
+    let download = Download(of: node)
+    let downloadedName = download.flatMap { download in
+      download.isArchive || !Grammar.executable.accepts(download.fileName) ? nil : download.url.map { _ in download.fileName }
+    }
     let executable =
-      node[ProgramKeys.executable] ?? shippedFileName
+      node[ProgramKeys.executable] ?? shippedFileName ?? downloadedName
       ?? Sourced(service.description, .standard("program.executable"))
     let defaultPath = TargetPath("/opt/\(service)/\(executable.value)") ?? .root
-    // NixOS gets a source as a package of the fleet's flake.
-    let sourcePackage = source?.map { _ in
+    // NixOS gets a source or a download as a package of the fleet's flake.
+    let sourcePackage = (source ?? download?.url)?.map { _ in
       Program.FlakeAttribute(input: "self", attribute: "\(service)-\(name.value)")
     }
     return Program(

@@ -17,7 +17,8 @@ enum ServiceShape {
 
   /// The keys that work beside the `existing-unit` of a package.
   static let ofPackage: KeySelection = ofModule.adding([
-    ServiceKeys.packages, ServiceKeys.replaces, ServiceKeys.replacesPackages, ServiceKeys.documentation,
+    ServiceKeys.packages, ServiceKeys.repositories, ServiceKeys.replaces, ServiceKeys.replacesPackages,
+    ServiceKeys.documentation,
     ServiceKeys.requires, ServiceKeys.wants, ServiceKeys.after, ServiceKeys.runtimeDirectory,
     ServiceKeys.workingDirectory, ServiceKeys.environment, ServiceKeys.environmentFile, ServiceKeys.limits,
     ServiceKeys.files, ServiceKeys.validate, ServiceKeys.reload,
@@ -28,7 +29,7 @@ enum ServiceShape {
   /// The keys that work in a service that has no unit.
   private static let withoutUnit: KeySelection = .init(keys: [
     ServiceKeys.service, ServiceKeys.description, ServiceKeys.parameters, ServiceKeys.packages,
-    ServiceKeys.replaces, ServiceKeys.replacesPackages, ServiceKeys.program, ServiceKeys.requires,
+    ServiceKeys.repositories, ServiceKeys.replaces, ServiceKeys.replacesPackages, ServiceKeys.program, ServiceKeys.requires,
     ServiceKeys.state, ServiceKeys.writes, ServiceKeys.hasData, ServiceKeys.mayLose,
     ServiceKeys.workingDirectory,
     ServiceKeys.user, ServiceKeys.credentials, ServiceKeys.environment, ServiceKeys.files,

@@ -40,8 +40,8 @@ struct ServiceTemplate: Sendable {
       guard let portName = probe.value[ProbeKeys.https],
         let port = tree[ServiceKeys.ports]?.member(named: portName.value.description)
       else { return false }
-      let scopes = port.explicitValues(of: PortKeys.from)
-      return !scopes.isEmpty && scopes.allSatisfy { $0.value == .local }
+      let scopes = port[PortKeys.from]?.elements ?? []
+      return !scopes.isEmpty && scopes.allSatisfy { $0.value(as: Grammar.portScope)?.value == .local }
     }
   }
 

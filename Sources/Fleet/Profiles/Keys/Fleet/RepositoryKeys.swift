@@ -1,6 +1,6 @@
-/// The keys of a repository in a fleet's `repositories`.
+/// The keys of a repository in the `repositories` of a fleet or a service.
 enum RepositoryKeys {
-  static let schema: ObjectSchema = .init("a repository", keys: [url, suite, components, key])
+  static let schema: ObjectSchema = .init("a repository", keys: [url, suite, components, key, otherRelease])
 
   static let url: Key<String> = .init(
     "url", type: address, isRequired: true, summary: "Its address.", example: "https://apt.my.example/debian")
@@ -17,6 +17,11 @@ enum RepositoryKeys {
     "key", type: Grammar.relativePath, isRequired: true,
     summary: "File in the fleet's directory with the public OpenPGP key that signs it.",
     example: "keys/apt.asc")
+
+  static let otherRelease: DefaultedKey<Bool> = .init(
+    "other-release", type: Grammar.boolean,
+    summary: "States that the suite is meant for nodes that run another release than it names.",
+    default: "false", effect: .fact, example: "true")
 
   /// A URL has no account, because every user of the node can read the file that lists it.
   private static let address: ScalarType = .init(

@@ -4,7 +4,7 @@ internal import FleetModel
 enum AccessKeys {
   static let schema: ObjectSchema = .init(
     "the access settings",
-    keys: [ssh, port, jump, user, authorizedKeys, admins, passwordHash, hostKeyDirectory])
+    keys: [ssh, port, jump, user, authorizedKeys, admins, users, passwordHash, hostKeyDirectory])
 
   static let ssh: Key<String> = .init(
     "ssh", type: Grammar.host, summary: "Host name or SSH alias to connect to.",
@@ -43,6 +43,12 @@ enum AccessKeys {
     summary: "People with an account of their own, their SSH public keys, and sudo without a password.",
     effect: .withApt(otherwise: .nixos(instead: "create the accounts on the node")),
     example: "{operator: [ssh-ed25519 \(Admin.exampleKey) operator@example]}")
+
+  static let users: Field = .init(
+    "users", type: .map(key: adminName, value: .object(PersonKeys.schema)),
+    summary: "People with an account of their own, and without sudo.",
+    effect: .withApt(otherwise: .nixos(instead: "create the accounts on the node")),
+    example: "{editor: {keys: [ssh-ed25519 \(Admin.exampleKey) editor@example]}}")
 
   static let passwordHash: Field = .init(
     "password-hash", type: .either(.scalar(cryptHash), .object(PasswordSecretKeys.schema)),

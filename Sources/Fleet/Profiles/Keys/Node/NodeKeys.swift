@@ -13,7 +13,7 @@ enum NodeKeys {
     services, mode, hostname, configuration, mac, interface, addresses, links, networkd, firewall, hostID,
     clusterRole,
     target, outputs, access, disk, machine, netboot, power, sysctl, kernel, packages, replacesPackages,
-    mirrors, secretsDirectory, firstBoot, initialPeers, parameters, override, nix, facter,
+    mirrors, timeZone, secretsDirectory, firstBoot, initialPeers, parameters, override, nix, facter,
   ]
 
   static let node: Key<Name> = .init(
@@ -79,7 +79,7 @@ enum NodeKeys {
     "firewall", type: firewallMode,
     summary: """
       Whether a firewall closes the services' ports to everyone but those in `from`. On a host without \
-      NixOS it is an nftables table of its own, and other ports stay as they are. With `false`, you accept \
+      NixOS it is an nftables table of its own, and only `closed` also closes the other ports. With `false`, you accept \
       that nothing enforces `from`. On NixOS, `modules` leaves the firewall to your own modules.
       """,
     defaultDescription: "`true` on NixOS, else `false`", effect: .outputs([.files, .nixos]), example: "true")
@@ -165,6 +165,11 @@ enum NodeKeys {
     summary: "Where a Debian that imagegen installs gets its packages.", effect: .installedDebian,
     example: "{main: \"http://mirror.my.example/debian\"}")
 
+  static let timeZone: Key<String> = .init(
+    "time-zone", type: timeZoneName, summary: "Time zone, as `timedatectl list-timezones` names it.",
+    defaultDescription: "`UTC` on NixOS, else that of the host", effect: .outputs([.bundle, .nixos]),
+    example: "Europe/Berlin")
+
   static let secretsDirectory: Key<TargetPath> = .init(
     "secrets-directory", type: Grammar.directoryPath, summary: "Default directory for delivered secrets.",
     defaultDescription: "`\(nixosSecretsDirectory)` on NixOS, else `\(otherSecretsDirectory)`",
@@ -213,9 +218,20 @@ enum NodeKeys {
   static let otherSecretsDirectory: String = "/etc/imagegen/secrets"
 
   private static let firewallMode: ParsedGrammar<FirewallMode> = ScalarType(
-    "true, false or modules", .boolean, aliases: Grammar.booleanSpellings
+    "true, false, closed or modules", .boolean, aliases: Grammar.booleanSpellings
   ) { FirewallMode(rawValue: $0) != nil }
-  .withAlternative(words: [FirewallMode.modules.rawValue]).parsed(by: FirewallMode.init(rawValue:))
+  .withAlternative(words: [FirewallMode.closed.rawValue, FirewallMode.modules.rawValue])
+  .parsed(by: FirewallMode.init(rawValue:))
+
+  private static let timeZoneName: ScalarType = .init(
+    "a time zone such as Europe/Berlin or UTC", pattern: "^[A-Z][A-Za-z0-9_+-]*(/[A-Z][A-Za-z0-9_+-]*)*$"
+  ) { text in
+    text.utf8.count <= 64
+      && text.split(separator: "/", omittingEmptySubsequences: false).allSatisfy { part in
+        part.first?.isUppercase == true
+          && part.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "_+-".contains($0)) }
+      }
+  }
 
   /// Nix has no way to write a quotation mark in the attribute path of a flake.
   private static let attributeName: ScalarType = .init("an attribute name without quotation marks") {

@@ -20,7 +20,7 @@ enum ReferenceKeys {
     ObjectSchema("a `key` reference", keys: [key, asPath]),
     ObjectSchema("a reference", keys: [authority]),
     ObjectSchema("a `leader` reference", keys: [leader, leaderPort, leaderFormat]),
-    ObjectSchema("an `each` reference", keys: [each, except, include, over, eachPort, eachFormat, join]),
+    ObjectSchema("an `each` reference", keys: [each, role, site, except, include, over, eachPort, eachFormat, join]),
   ]
 
   /// The name of each variant's leading key.
@@ -126,8 +126,16 @@ enum ReferenceKeys {
   static let each: Key<Name> = declare(
     .each,
     summary:
-      "Service whose nodes are listed. `port`, `as`, `join`, `over`, `except` and `include` shape the list.",
+      "Service whose nodes are listed. `port`, `as`, `join`, `over`, `role`, `site`, `except` and `include` shape the list.",
     example: "store")
+
+  static let role: Key<Name> = .init(
+    "role", type: Grammar.name, acceptsReference: true, summary: "Lists only the nodes with this role.",
+    example: "worker")
+
+  static let site: Key<Name> = .init(
+    "site", type: Grammar.name, acceptsReference: true,
+    summary: "Lists only the nodes in a network with this `site`.", example: "berlin")
 
   static let except: Key<String> = .init(
     "except", type: Grammar.choice(["self"]), summary: "Excludes this node.", example: "self")

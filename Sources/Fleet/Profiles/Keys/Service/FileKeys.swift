@@ -1,3 +1,4 @@
+internal import Digests
 internal import FleetModel
 
 /// The keys of a file or directory in a service's `files`.
@@ -5,8 +6,8 @@ enum FileKeys {
   static let schema: ObjectSchema = .init(
     "a file",
     keys: [
-      path, mode, owner, toml, json, env, text, source, builtin, build, exclude, publicFiles, fill, keep,
-      restart, readOnNixOS,
+      path, mode, owner, group, toml, json, yaml, env, text, source, url, sha256, builtin, directory, link, absent, build,
+      exclude, publicFiles, fill, keep, restart, readOnNixOS,
     ])
 
   /// The value stays a text, because a final slash is only valid if the path names a directory.
@@ -16,10 +17,10 @@ enum FileKeys {
     example: "/etc/store/store.toml")
 
   static let mode: DefaultedKey<FileMode> = .init(
-    "mode", type: Grammar.mode,
+    "mode", type: permissions,
     summary: """
       Permissions of the file. Without this key, an executable `source` gets 0755, and only its owner can read a file \
-      with a secret or with `keep`.
+      with a secret or with `keep`, and its `group` if it has one. A `directory` may have the setgid and sticky bits.
       """,
     default: "0644", origin: "file.mode", example: "\"0640\"")
 
@@ -29,12 +30,20 @@ enum FileKeys {
       "Owner of the file. Without this key, a file with a secret or with `keep` belongs to the service's `user`.",
     default: "root", origin: "file.owner", example: "store")
 
+  static let group: Key<AccountName> = .init(
+    "group", type: Grammar.group, summary: "Group of the file.", defaultDescription: "that of its owner",
+    example: "www-data")
+
   static let toml: Field = .init(
     "toml", type: .content, summary: "Content as a TOML table.",
     example: "{listen: {listen: api}, node: {node: name}}")
 
   static let json: Field = .init(
     "json", type: .content, summary: "Content as a JSON value.",
+    example: "{listen: {listen: api}, node: {node: name}}")
+
+  static let yaml: Field = .init(
+    "yaml", type: .content, summary: "Content as a YAML value.",
     example: "{listen: {listen: api}, node: {node: name}}")
 
   static let env: Field = .init(
@@ -50,9 +59,31 @@ enum FileKeys {
     summary: "Text file or directory in the git repository to copy, relative to the fleet's directory.",
     example: "../../shop.ini")
 
+  static let url: Key<String> = ProgramKeys.url
+
+  static let sha256: Key<SHA256Digest> = ProgramKeys.sha256
+
   static let builtin: Key<BuiltinFile> = .init(
     "builtin", type: Grammar.cases(), summary: "Content that comes with imagegen, and is updated with it.",
     example: "backup")
+
+  static let directory: DefaultedKey<Bool> = .init(
+    "directory", type: Grammar.boolean,
+    summary: """
+      Whether the entry is a directory whose content belongs to the node. One that exists keeps the owner, group \
+      and mode that the entry does not name.
+      """,
+    default: "false", example: "true")
+
+  static let link: Key<String> = .init(
+    "link", type: linkTarget, acceptsReference: true,
+    summary: "Target of a symbolic link at `path`, which is absolute or relative to the link's directory.",
+    example: "../sites-available/wiki")
+
+  static let absent: DefaultedKey<Bool> = .init(
+    "absent", type: Grammar.boolean,
+    summary: "Whether nothing may be at `path`. What is there is hidden, and returns when the entry goes.",
+    default: "false", example: "true")
 
   static let build: Field = ProgramKeys.build
 
@@ -90,4 +121,13 @@ enum FileKeys {
     summary:
       "Whether a program reads the file on NixOS, although NixOS's own programs do not look at that path.",
     default: "false", effect: .fact, example: "true")
+
+  /// The grammar of `mode`. Only `PathEntryResolution` reads the setgid and sticky bits.
+  private static let permissions: ParsedGrammar<FileMode> = ScalarType(
+    Grammar.mode.scalarType.expected, pattern: "^(0o?|[1-3])?[0-7]{3}$"
+  ) { DirectoryMode($0) != nil }.parsed { DirectoryMode($0)?.permissions }
+
+  private static let linkTarget: ScalarType = .init("a path without spaces", pattern: "^[^ ]+$") { text in
+    (1...1024).contains(text.utf8.count) && text.utf8.allSatisfy { (33...126).contains($0) }
+  }
 }

@@ -15,15 +15,21 @@ enum PortKeys {
   static let network: Key<Name> = .init(
     "network", type: Grammar.name, summary: "Network to bind to.", defaultDescription: "all", example: "lan")
 
-  static let from: ListKey<Port.Scope> = .init(
-    "from", of: Grammar.portScope, minimum: 1,
+  static let from: Field = .init(
+    "from", type: .list(.either(.scalar(Grammar.portScope.scalarType), .object(nodesSchema)), minimum: 1),
     summary: """
-      Who may connect: `peers` are the hosts of the node's networks, `clients` is anyone, and an address or a prefix admits \
-      these sources. The node's `firewall` enforces it. With `[local]`, `{listen: …}` and `socket` also bind the port to the \
-      loopback interface.
+      Who may connect: `peers` are the hosts of the node's networks, `clients` is anyone, `{each: SERVICE}` are the nodes \
+      that run a service, and an address or a prefix admits these sources. The node's `firewall` enforces it. With \
+      `[local]`, `{listen: …}` and `socket` also bind the port to the loopback interface.
       """,
     default: .described("the node alone if it has a firewall, as the service listens on all interfaces"),
     example: "[peers, clients]")
+
+  /// The key of an item of `from` that is a mapping.
+  static let each: Key<Name> = .init(
+    "each", type: Grammar.name, isRequired: true, summary: "Service whose nodes may connect.", example: "store")
+
+  private static let nodesSchema: ObjectSchema = .init("the nodes of a service", keys: [each])
 
   static let socket: DefaultedKey<Bool> = .init(
     "socket", type: Grammar.boolean,

@@ -9,8 +9,8 @@ enum ServiceKeys {
   static let partial: ObjectSchema = .init("a service", keys: overridableKeys)
 
   private static let overridableKeys: [any KeyDeclaration] = [
-    description, documentation, unitName, parameters, existingUnit, container, packages, replacesPackages,
-    replaces, program, command, start, requires, wants, after, ports, state, hasData, safeToCopy, mayLose,
+    description, documentation, unitName, parameters, existingUnit, container, packages, repositories,
+    replacesPackages, replaces, program, command, start, requires, wants, after, ports, state, hasData, safeToCopy, mayLose,
     writes,
     runtimeDirectory, workingDirectory, user, credentials, environment, environmentFile, sandbox, limits,
     files, validate, tryFirst, reload, health, join, setup, tasks, posture, instances, unit,
@@ -62,6 +62,12 @@ enum ServiceKeys {
     summary: "Packages to install, besides those of the node.",
     effect: .withApt(otherwise: .nixos(instead: "install them with the node's package manager")),
     example: "[nginx]")
+
+  static let repositories: Field = .init(
+    "repositories", type: FleetKeys.repositories.type,
+    summary: "Sources of packages for apt, by name. Only the nodes that run the service get them.",
+    effect: .withApt(otherwise: .nixos(instead: "add them with the node's package manager")),
+    example: FleetKeys.repositories.example)
 
   static let replacesPackages: ListKey<String> = NodeKeys.replacesPackages
 

@@ -55,7 +55,7 @@ enum DeliveryResolution {
   private static func generatedPaths(on node: Node) -> [Sourced<TargetPath>] {
     var paths: [Sourced<TargetPath>] = []
     for service in node.services {
-      paths += service.files.map(\.path)
+      paths += service.files.map(\.path) + service.downloads.map(\.path) + service.pathEntries.map(\.path)
       if let path = service.environmentFile?.path { paths.append(path) }
     }
     if let path = node.clusterConfig?.path { paths.append(path) }

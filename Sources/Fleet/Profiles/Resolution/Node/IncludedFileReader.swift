@@ -83,16 +83,13 @@ struct IncludedFileReader {
     }
   }
 
-  /// Returns the fleet's apt repositories with their signing keys. One that has an error is left out.
-  func readRepositories(record: inout ResolutionRecord) -> [Repository] {
-    profiles.fleet.namedEntries(in: FleetKeys.repositories).compactMap { name, tree in
-      guard let path = tree[RepositoryKeys.key],
-        let key = readFile(at: path, describedAs: "key", record: &record)
-      else { return nil }
-      let decoded = RepositoryDecoder.decodeRepository(named: name, from: tree, key: key)
-      record.report.merge(decoded.report)
-      return decoded.value
-    }
+  /// Returns an apt repository with its signing key, or `nil` if it has an error.
+  func readRepository(named name: Sourced<Name>, from tree: YAMLNode, record: inout ResolutionRecord) -> Repository? {
+    guard let path = tree[RepositoryKeys.key], let key = readFile(at: path, describedAs: "key", record: &record)
+    else { return nil }
+    let decoded = RepositoryDecoder.decodeRepository(named: name, from: tree, key: key)
+    record.report.merge(decoded.report)
+    return decoded.value
   }
 
   /// Returns the directory to which a path in a profile is relative.

@@ -78,7 +78,10 @@ public struct NodeResolution {
 
     // These stages add what follows from all services together.
     record.report.merge(ReloadCheck.report(on: node))
-    if node.target.hasApt { node.repositories = includedFiles.readRepositories(record: &record) }
+    if node.target.hasApt {
+      let entries = context.profiles.fleet.namedEntries(in: FleetKeys.repositories) + services.repositories
+      node.repositories = RepositoryResolution(node: node, includedFiles: includedFiles).resolve(entries, record: &record)
+    }
     addStateSizes(to: &node)
     let peers = PeerResolution(for: node, entry: entry, references: services.peerReferences, in: context)
     node.memberships = peers.resolveMemberships()

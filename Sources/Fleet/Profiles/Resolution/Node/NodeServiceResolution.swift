@@ -27,6 +27,7 @@ struct NodeServiceResolution {
         result.collect(from: resolved)
         result.report.merge(checkPeerLists(of: name, in: resolved.evaluation))
         node.services.append(resolved.evaluation.service)
+        result.repositories += template.tree.namedEntries(in: ServiceKeys.repositories)
         templates.append(template)
       }
       let isDoubtful = result.report.diagnostics[earlierCount...].contains {

@@ -1,5 +1,6 @@
 internal import Diagnostics
 internal import FleetModel
+internal import YAMLSources
 
 /// All services of one node, as `NodeServiceResolution` returns them.
 struct ResolvedNodeServices {
@@ -7,6 +8,8 @@ struct ResolvedNodeServices {
   var services: [Service] = []
   /// The secrets and certificates of all services. Several of them may have the same path.
   var deliveries: [Delivery] = []
+  /// The entries of the services' `repositories`.
+  var repositories: [(name: Sourced<Name>, node: YAMLNode)] = []
   var peerReferences: PeerReferences = .init()
   /// The services with an error that may have changed their variables or tasks.
   var doubtfulServices: Set<Name> = []

@@ -6,16 +6,7 @@ internal import YAMLSources
 extension Evaluation {
   /// `{each: SERVICE, …}`: the voters of the service's group, or all nodes that run it.
   mutating func iteration(_ node: YAMLNode, service word: String) -> ConfigurationValue? {
-    guard let name = Name(word), context.templates[name] != nil else {
-      add(
-        Diagnostic(
-          MeaningRules.unknownService, "no service named \(word)",
-          at: node[written: ReferenceKeys.each]?.span,
-          help: Suggestion.nearest(to: word, in: context.templates.keys.map(\.description).sorted()).map {
-            "did you mean \($0)?"
-          }))
-      return nil
-    }
+    guard let name = requireService(named: word, at: node[written: ReferenceKeys.each]?.span) else { return nil }
     guard let form = node[ReferenceKeys.eachFormat], let portNode = node[written: ReferenceKeys.eachPort],
       let portName = portNode.value(as: ReferenceKeys.eachPort.grammar)
     else { return nil }
@@ -25,7 +16,9 @@ extension Evaluation {
     let isOthersOnly = node[ReferenceKeys.except]?.value == "self"
     var values: [ConfigurationValue] = []
     // One of two may be the node itself.
-    var peers = peers(of: name, limit: context.abridgesFiles && fileSecrets != nil ? 2 : .max)
+    let limit = context.abridgesFiles && fileSecrets != nil ? 2 : Int.max
+    guard let isWanted = filter(ofIteration: node) else { return nil }
+    var peers = peers(of: name, limit: limit, where: isWanted)
     if node[ReferenceKeys.include]?.value == "self",
       !peers.contains(where: { $0.name.value == entry.name.value })
     {
@@ -45,6 +38,18 @@ extension Evaluation {
     guard let separator = node[ReferenceKeys.join] else { return .list(values, node.origin) }
     let texts = values.compactMap { if case .text(let text) = $0 { text.value } else { nil } }
     return .text(Sourced(texts.joined(separator: separator.value), node.origin))
+  }
+
+  /// Returns the name of one of the fleet's services, and reports any other word.
+  mutating func requireService(named word: String, at span: Span?) -> Name? {
+    if let name = Name(word), context.templates[name] != nil { return name }
+    add(
+      Diagnostic(
+        MeaningRules.unknownService, "no service named \(word)", at: span,
+        help: Suggestion.nearest(to: word, in: context.templates.keys.map(\.description).sorted()).map {
+          "did you mean \($0)?"
+        }))
+    return nil
   }
 
   /// `{leader: GROUP, port: PORT}`.
@@ -67,12 +72,20 @@ extension Evaluation {
   }
 
   /// The nodes a service's peers are: the voters as this node sees them, or all that run it.
-  func peers(of service: Name, limit: Int = .max) -> [NodeEntry] {
+  func peers(of service: Name, limit: Int = .max, where isWanted: (NodeEntry) -> Bool = { _ in true })
+    -> [NodeEntry]
+  {
     guard let group = context.group(of: service) else {
-      return (context.runners[service] ?? []).prefix(limit).map { context.fleet.roster[Int($0)] }
+      var found: [NodeEntry] = []
+      for place in context.runners[service] ?? [] {
+        guard found.count < limit else { break }
+        let peer = context.fleet.roster[Int(place)]
+        if isWanted(peer) { found.append(peer) }
+      }
+      return found
     }
     let names = entry.initialPeers[group.name.value] ?? group.voters
-    return names.compactMap { context.entry($0.value) }
+    return names.compactMap { context.entry($0.value) }.filter(isWanted)
   }
 
   /// What a form may say of a peer; only what it does say has to exist.
@@ -82,8 +95,8 @@ extension Evaluation {
   ) -> Reference.Words? {
     // What is said of a broken file is said once, there.
     if context.isBroken(service) || context.incomplete.contains(peer.name.value) { return nil }
-    guard let declared = peer.portOverrides[service]?[port.value] ?? context.ports[service]?[port.value]
-    else {
+    let written = peer.portOverrides[service]?[port.value] ?? context.ports[service]?[port.value]
+    guard let declared = written.map(asSeenFromThisNode) else {
       add(
         Diagnostic(
           ProfileRules.unknownReference, "\(service) has no port named \(port.value)", at: portNode.span,
@@ -208,7 +221,7 @@ extension Evaluation {
       port.isLoopback
         ? "port \(port.name.value) of \(service) only accepts connections from its own node"
         : "the firewall closes port \(port.name.value) of \(service) to other nodes",
-      at: node.span, help: "set `from: [peers]` for this port")
+      at: node.span, help: "add `peers` or `{each: \(self.service.name.value)}` to the `from` of this port")
     return false
   }
 

@@ -126,11 +126,9 @@ extension Evaluation {
   /// Returns the path of one of the service's files or directories, or of its environment file, and reports an unknown one.
   private mutating func findFilePath(named name: Sourced<String>) -> String? {
     if name.value == "environment", let file = service.environmentFile { return file.path.value.description }
-    let path =
-      service.files.first { $0.name.value.description == name.value }?.path
-      ?? service.directories.first { $0.name.value.description == name.value }?.path
-    if let path { return path.value.description }
-    let known = (service.files.map(\.name) + service.directories.map(\.name)).map(\.value.description)
+    let entries = service.fileEntries
+    if let entry = entries.first(where: { $0.name.description == name.value }) { return entry.path.value.description }
+    let known = entries.map(\.name.description)
     reportUnknown("file", named: name, known: known, declaredUnder: ServiceKeys.files)
     return nil
   }

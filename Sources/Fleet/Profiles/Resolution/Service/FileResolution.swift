@@ -9,8 +9,8 @@ internal import YAMLSources
 enum FileResolution {
   /// The keys that give a file's content. A file needs exactly one of them.
   private static let contentKeys: [String] = [
-    FileKeys.toml.name, FileKeys.json.name, FileKeys.env.name, FileKeys.text.name, FileKeys.source.name,
-    FileKeys.builtin.name,
+    FileKeys.toml.name, FileKeys.json.name, FileKeys.yaml.name, FileKeys.env.name, FileKeys.text.name,
+    FileKeys.source.name, FileKeys.builtin.name,
   ]
 
   /// Returns the service's files in the order written, with their paths, modes and owners but no content yet.
@@ -33,9 +33,22 @@ enum FileResolution {
       if mode.span == nil, template.sourceTexts[name.value]?.isExecutable == true {
         mode.value = FileMode(0o755)
       }
-      return ConfigurationFile(
+      if let written = node[written: FileKeys.mode], let text = written.scalarText, FileMode(text) == nil {
+        evaluation.add(
+          Diagnostic(
+            ProfileRules.invalidValue, "only a directory can have the mode \(text)", at: written.span,
+            help: "write \"\(mode.value)\""))
+      }
+      if let digest = node[written: FileKeys.sha256] {
+        evaluation.add(
+          Diagnostic(
+            ProfileRules.contradiction, "sha256 only works with url", at: digest.span, help: "remove sha256"))
+      }
+      var file = ConfigurationFile(
         name: name, path: path, content: .text(Sourced("", node.origin)), mode: mode,
         owner: node[FileKeys.owner])
+      file.group = node[FileKeys.group]
+      return file
     }
   }
 
@@ -55,24 +68,30 @@ enum FileResolution {
       files[index].secrets = evaluation.fileSecrets ?? []
       files[index].keep = node[FileKeys.keep]
       files[index].isReadOnNixOS = node[FileKeys.readOnNixOS].value
-      let restart = node[FileKeys.restart]
-      files[index].restarts = restart.value
-      if restart.value, !template.tree.contains(ServiceKeys.reload) {
-        evaluation.add(
-          Diagnostic(
-            ProfileRules.contradiction, "restart only works with reload", at: restart.span,
-            help: "remove it: without `reload`, every changed file restarts the service"))
-      }
+      files[index].restarts = resolveRestart(of: node, in: template.tree, using: &evaluation)
       if files[index].isMadeOnNode { files[index] = restrictToServiceUser(files[index], using: &evaluation) }
     }
     files.sort { $0.name.value < $1.name.value }
     return files
   }
 
-  /// Returns the entries of `files`, without those whose source is a directory.
+  /// Returns the `restart` of an entry of `files`, and reports it in a service without `reload`.
+  static func resolveRestart(of entry: YAMLNode, in service: YAMLNode, using evaluation: inout Evaluation) -> Bool {
+    let restart = entry[FileKeys.restart]
+    if restart.value, !service.contains(ServiceKeys.reload) {
+      evaluation.add(
+        Diagnostic(
+          ProfileRules.contradiction, "restart only works with reload", at: restart.span,
+          help: "remove it: without `reload`, every changed file restarts the service"))
+    }
+    return restart.value
+  }
+
+  /// Returns the entries of `files`, without those that have no content or a `url`, or whose source is a directory.
   private static func listFiles(of template: ServiceTemplate) -> [(name: Sourced<Name>, node: YAMLNode)] {
     template.tree.namedEntries(in: ServiceKeys.files).filter { file in
-      !template.fixed.directories.contains { $0.name.value == file.name.value }
+      PathEntryResolution.kindKey(of: file.node) == nil && !file.node.contains(FileKeys.url)
+        && !template.fixed.directories.contains { $0.name.value == file.name.value }
     }
   }
 
@@ -96,7 +115,7 @@ enum FileResolution {
     _ file: ConfigurationFile, using evaluation: inout Evaluation
   ) -> ConfigurationFile {
     var file = file
-    if file.mode.span == nil { file.mode.value = FileMode(file.mode.value.bits & 0o700) }
+    if file.mode.span == nil { file.mode.value = FileMode(file.mode.value.bits & (file.group == nil ? 0o700 : 0o750)) }
     if case .account(let user) = evaluation.service.identity {
       if file.owner.span == nil { file.owner = user }
     } else if evaluation.service.isGenerated {
@@ -126,7 +145,7 @@ enum FileResolution {
           ProfileRules.exclusiveKeys,
           "file \(name) needs exactly one of: \(contentKeys.joined(separator: ", "))",
           at: node.span, related: entries.map { Label("\($0.key) is here", at: $0.keySpan) },
-          help: entries.isEmpty ? "add one of them" : "keep one of them"))
+          help: entries.isEmpty ? "add one of them, or `url`, `directory: true`, `link` or `absent: true`" : "keep one of them"))
       return nil
     }
     switch entry.key {
@@ -141,6 +160,8 @@ enum FileResolution {
       return evaluation.evaluateContent(entry.value).map(ConfigurationFile.Content.toml)
     case FileKeys.json.name:
       return evaluation.evaluateContent(entry.value).map(ConfigurationFile.Content.json)
+    case FileKeys.yaml.name:
+      return evaluation.evaluateContent(entry.value).map(ConfigurationFile.Content.yaml)
     case FileKeys.source.name:
       return template.sourceTexts[name].map { .text(Sourced($0.text, entry.value.origin)) }
     case FileKeys.env.name:

@@ -65,7 +65,7 @@ enum PortResolution {
       if let network, evaluation.context.fleet.networks[network.value] == nil {
         evaluation.add(.undeclaredNetwork(network, among: evaluation.context.fleet.networks))
       }
-      let scopes = node[PortKeys.from]
+      let scopes = (node[PortKeys.from]?.elements ?? []).compactMap { resolveScope($0, using: &evaluation) }
       var port = Port(
         name: name, transport: transport, number: Sourced(range.first, text.origin), network: network,
         scopes: scopes.isEmpty ? [Sourced(.local, .standard("port.from"))] : scopes)
@@ -73,6 +73,13 @@ enum PortResolution {
       return port
     }
     return nil
+  }
+
+  /// Returns an item of `from`, and reports a service that does not exist.
+  private static func resolveScope(_ item: YAMLNode, using evaluation: inout Evaluation) -> Sourced<Port.Scope>? {
+    guard let service = item[PortKeys.each] else { return item.value(as: Grammar.portScope) }
+    _ = evaluation.requireService(named: service.value.description, at: service.span)
+    return service.map { .nodes(of: $0) }
   }
 
   /// Returns the error for a service that cannot take a socket from systemd, or `nil` if it can.

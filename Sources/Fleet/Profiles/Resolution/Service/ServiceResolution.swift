@@ -38,7 +38,8 @@ struct ServiceResolution {
     if isTrial { evaluation.service.unitName.value = Twin.unitName(of: template.fixed.name.value) }
 
     // 1. What other keys refer to.
-    let ports = PortResolution.resolvePorts(in: tree, using: &evaluation)
+    let declaredPorts = PortResolution.resolvePorts(in: tree, using: &evaluation)
+    let ports = declaredPorts.map { evaluation.addingAdmittedNodes(to: $0) }
     evaluation.service.ports = isTrial ? PortResolution.renumberForTrialInstance(ports) : ports
     evaluation.service.ports = PortResolution.addSockets(in: tree, using: &evaluation)
     evaluation.evaluatePosture(in: tree)
@@ -49,7 +50,9 @@ struct ServiceResolution {
 
     // 2. What the program is told. The ports that these stages name are those that it knows about.
     evaluation.forgetNamedPorts()
+    if !evaluation.isNixOS { evaluation.service.moveArchivesToDirectories() }
     evaluation.service.files = FileResolution.placeFiles(of: template, using: &evaluation)
+    evaluation.service.pathEntries = PathEntryResolution.resolveEntries(in: tree, using: &evaluation)
     evaluation.service.files = FileResolution.fillFiles(of: template, using: &evaluation)
     evaluation.service.environment = VariableResolution.resolveEnvironment(in: tree, using: &evaluation)
     evaluation.service.environmentFile = VariableResolution.resolveEnvironmentFile(
