@@ -74,6 +74,7 @@ nav:
       - operating/diff-and-review.md
       - operating/secrets.md
       - operating/access.md
+      - operating/hosts.md
       - operating/clusters.md
       - operating/changes.md
       - operating/lab.md

@@ -44,6 +44,8 @@ public struct ConfigurationFile: Sendable {
 
   /// Whether a change restarts a service that reloads for others.
   public var restarts: Bool = false
+  /// The command that the node runs as root when it gets the file, and after each change. It is empty if there is none.
+  public var afterChange: [String] = []
   /// Whether the profile says that a program reads it on NixOS.
   public var isReadOnNixOS: Bool = false
   /// The secrets for which the content has markers.

@@ -1,3 +1,4 @@
+internal import Digests
 internal import Encodings
 
 extension BundleManifest {
@@ -17,6 +18,8 @@ extension BundleManifest {
     public var absentPaths: [String] = []
     /// The directories, in order of path.
     public var directories: [DeclaredDirectory] = []
+    /// The command that runs after a file has changed, by the file's path.
+    public var fileCommands: [String: [String]] = [:]
     /// The TCP ports that stay open for ssh, if the firewall closes the ports that no service declares.
     public var sshPorts: [Int] = []
 
@@ -38,6 +41,7 @@ extension BundleManifest {
         "people": list(people.map { $0.json }), "groups": .strings(ifAny: requiredGroups.sorted()),
         "links": list(links.keys.sorted().map { .strings([$0, links[$0] ?? ""]) }),
         "absent": .strings(ifAny: absentPaths.sorted()), "directories": list(directories.map { $0.json }),
+        "commands": list(fileCommands.keys.sorted().map { .strings([$0] + (fileCommands[$0] ?? [])) }),
         "ssh_ports": list(sshPorts.map { .integer($0) }),
       ])
       return value.members?.isEmpty == true ? nil : value
@@ -52,6 +56,11 @@ extension BundleManifest {
         guard parts.count == 2, !parts[1].isEmpty else { throw .field("links") }
         links[parts[0]] = parts[1]
       }
+      for row in value["commands"]?.elements ?? [] {
+        let parts = (row.elements ?? []).compactMap { $0.text }
+        guard parts.count > 1 else { throw .field("commands") }
+        fileCommands[parts[0]] = Array(parts.dropFirst())
+      }
       for row in value["directories"]?.elements ?? [] {
         directories.append(
           DeclaredDirectory(
@@ -62,6 +71,20 @@ extension BundleManifest {
       sshPorts = (value["ssh_ports"]?.elements ?? []).compactMap { $0.number }
       if let path = paths.first(where: { !BundleManifest.isPath($0) }) { throw .path(path) }
       guard directories.allSatisfy({ (0...0o3777).contains($0.mode ?? 0) }) else { throw .field("directories") }
+    }
+  }
+
+  /// Returns the commands of the files that are new or differ from those of another release, in the order of their paths.
+  ///
+  /// - Parameter hasNewSecrets: Whether the files that the node renders may differ although their recipes do not.
+  public func dueFileCommands(after old: BundleManifest?, hasNewSecrets: Bool) -> [[String]] {
+    baseline.fileCommands.keys.sorted().compactMap { path in
+      let command = baseline.fileCommands[path]
+      let isRendered = host.madeFiles.contains(path)
+      let storedPath = isRendered ? FileRecipe.path(of: path) : path
+      let digest = { (manifest: BundleManifest?) in manifest?.files.first { $0.path == storedPath }?.digest }
+      let isDue = old?.baseline.fileCommands[path] != command || digest(old) != digest(self) || isRendered && hasNewSecrets
+      return isDue ? command : nil
     }
   }
 

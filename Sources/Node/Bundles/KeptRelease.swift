@@ -36,6 +36,7 @@ public struct KeptRelease: Hashable, Sendable {
       "oneWayTasks": .strings(ifAny: oneWayTasks), "stayingPackages": .strings(ifAny: plan.stayingPackages),
       "stayingSettings": .strings(ifAny: plan.stayingSettings), "granted": .strings(ifAny: plan.granted),
       "revoked": .strings(ifAny: plan.revoked), "stayingLogins": .strings(ifAny: plan.stayingLogins),
+      "commands": .strings(ifAny: plan.commands),
       "directories": .strings(ifAny: directories),
     ])
   }

@@ -43,6 +43,8 @@ public struct ReleasePlan: Hashable, Sendable {
   public var revoked: [String] = []
   /// Keys that a rollback takes out of the release, and that their users' own `authorized_keys` still admit.
   public var stayingLogins: [String] = []
+  /// The `after-change` commands that would run.
+  public var commands: [String] = []
   /// Changes of the profile that `keep` holds back.
   public var heldLines: [KeptLines.Held] = []
   /// Names of the `RestorableData` that the node does not have.
@@ -65,7 +67,7 @@ public struct ReleasePlan: Hashable, Sendable {
       "overriddenSettings": .strings(ifAny: overriddenSettings),
       "removedPackages": .strings(ifAny: removedPackages), "aptObstacle": aptObstacle.map { .string($0) },
       "granted": .strings(ifAny: granted), "revoked": .strings(ifAny: revoked),
-      "stayingLogins": .strings(ifAny: stayingLogins),
+      "stayingLogins": .strings(ifAny: stayingLogins), "commands": .strings(ifAny: commands),
       "containerHosts": .strings(ifAny: containerHosts),
       "lackingData": .strings(ifAny: lackingData), "bypassedTasks": .strings(ifAny: bypassedTasks),
       "heldLines": heldLines.isEmpty ? nil : .array(heldLines.map { $0.json }),
@@ -88,6 +90,7 @@ public struct ReleasePlan: Hashable, Sendable {
     (granted, revoked) = (json.texts("granted"), json.texts("revoked"))
     heldLines = (json["heldLines"]?.elements ?? []).map { KeptLines.Held($0) }
     stayingLogins = json.texts("stayingLogins")
+    commands = json.texts("commands")
     containerHosts = json.texts("containerHosts")
     lackingData = json.texts("lackingData")
     bypassedTasks = json.texts("bypassedTasks")

@@ -11,6 +11,9 @@ extension Node {
       BundleManifest.Person(name: $0.name.value.description, userID: $0.userID?.value, groups: $0.groupNames)
     }
     if closesOtherPorts { baseline.sshPorts = sshPorts }
+    for file in services.flatMap(\.files) where !file.afterChange.isEmpty {
+      baseline.fileCommands[file.path.value.relative] = file.afterChange
+    }
     let entries = pathEntries.sorted { $0.path.value < $1.path.value }
     for entry in entries {
       let path = entry.path.value.relative

@@ -29,7 +29,7 @@ struct SystemFiles {
   }
 
   private func all(_ report: inout Report) -> [File] {
-    [hosts, modules, sysctl(&report), accounts, directories, firewall(&report), firewallGenerator] + networks
+    [hosts, modules, sysctl(&report), accounts, directories, fileCommands, firewall(&report), firewallGenerator] + networks
       + aptFiles
       + loginFiles + stamps
   }
@@ -71,6 +71,15 @@ struct SystemFiles {
       origin: node.hasFirewall.origin,
       meaning: ChangeMeaning(.content, "changes how nftables.service treats the firewall"), mode: 0o755,
       interpreter: "#!/bin/sh\n")
+  }
+
+  /// A list of the `after-change` commands, for operators and for `diff`. The installer takes them from the manifest.
+  private var fileCommands: File {
+    let files = node.services.flatMap(\.files).filter { !$0.afterChange.isEmpty }
+    return File(
+      path: "/etc/imagegen/after-change", lines: files.map { "\($0.path.value): " + UnitQuoting.execLine($0.afterChange) },
+      origin: files.first?.path.origin ?? .standard("after-change"),
+      meaning: ChangeMeaning(.content, "runs the new `after-change` commands"), mattersWhenRemoved: false)
   }
 
   /// modules-load.d(5).

@@ -291,3 +291,33 @@ class Paths(BaselineCase):
         self.lab.run("imagegen remove node01 --yes")
         self.assertEqual(self.on(self.LOOK), self.before)
         self.assertEqual(self.on("ls /srv/wiki/uploads"), "photo")
+
+
+class Commands(BaselineCase):
+    def write_table(self, text, word="first"):
+        compile_table = ["/bin/sh", "-c", 'echo run >>/root/runs; grep -v broken "$0" >"$0.new" || { echo bad table >&2; exit 3; }; mv "$0.new" "$0.db"']
+        self.write({"mail": {
+            "program": {"sh": {"path": "/bin/sh"}}, "user": "root", "sandbox": {"preset": "none"}, "health": {"steady": "0s"},
+            "command": [{"program": "sh"}, "-c", "cp /etc/mail/table.db /root/seen; exec sleep infinity"],
+            "reload": ["/bin/cp", "/etc/mail/table.db", "/root/seen"],
+            "files": {"table": {"path": "/etc/mail/table", "text": text, "after-change": [*compile_table, {"file": "table"}]},
+                      "other": {"text": word}}}})
+
+    def state(self):
+        return self.on("cat /root/seen; wc -l </root/runs").split()
+
+    def test_it_runs_before_the_first_start_and_before_the_reload_for_each_change(self):
+        self.write_table("one")
+        self.assertIn("node01: runs `/bin/sh -c", self.deploy())
+        self.assertEqual(self.state(), ["one", "1"])
+        self.write_table("one", "second")
+        self.assertNotIn("runs `", self.deploy())
+        self.assertEqual(self.state(), ["one", "1"])
+        self.write_table("two", "second")
+        self.deploy()
+        self.assertEqual(self.state(), ["two", "2"])
+        self.lab.roll_back()
+        self.assertEqual(self.state(), ["one", "3"])
+        self.write_table("broken")
+        self.assertIn("exited with status 3: bad table", self.deploy(status=1))
+        self.assertEqual(self.on("cat /etc/mail/table /root/seen").replace("\n", ""), "oneone")

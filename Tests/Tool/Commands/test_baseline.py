@@ -212,3 +212,16 @@ class Repositories(BaselineCase):
         self.assertEqual(self.errors(), [])
         self.write_service("app", repositories=self.repository("testing"))
         self.assert_refused("two different repositories named vendor")
+
+
+class Wrappers(BaselineCase):
+    def test_a_wrapper_is_refused_with_the_real_unit_unless_it_is_meant(self):
+        for version, unit, real in (("13", "postgresql", "postgresql@17-main"), ("12", "postfix", "postfix@-"), ("13", "tor", "tor@default")):
+            self.write_fleet(target=DEBIAN | {"version": version})
+            self.write("services/app.yaml", {"service": "app", "existing-unit": unit})
+            self.assert_refused(f"PR202 {unit}.service has no process.*`existing-unit: {real}`")
+            for keys in {"existing-unit": real}, {"existing-unit": unit, "wrapper": True}:
+                self.write("services/app.yaml", {"service": "app"} | keys)
+                self.assertEqual(self.errors(), [])
+        self.write("services/app.yaml", {"service": "app", "existing-unit": "postfix"})
+        self.assertEqual(self.errors(), [])

@@ -8,7 +8,7 @@ from small_fleet import SmallFleetCase
 class ExistingUnits(SmallFleetCase):
     def setUp(self):
         super().setUp()
-        self.write("service", "store", "existing-unit: postgresql.service\nstart: {estimate: 7s}")
+        self.write("service", "store", "existing-unit: postgresql.service\nwrapper: true\nstart: {estimate: 7s}")
         self.write("service", "proxy", "existing-unit: nginx.service\nrequires: [store]")
         self.write_node("services: [store, proxy]")
 

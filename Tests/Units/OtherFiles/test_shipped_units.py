@@ -96,5 +96,5 @@ class GeneratedUnits(FleetCase):
 
     def test_a_task_may_run_as_the_user_of_a_package(self):
         task = "tasks: {dump: {schedule: daily, script: 'true'}}\n"
-        self.write(fleet(node_count=1) | {WEB: f"service: web\nexisting-unit: postgresql\nuser: postgres\n{task}"})
+        self.write(fleet(node_count=1) | {WEB: f"service: web\nexisting-unit: postgresql@15-main\nuser: postgres\n{task}"})
         self.assertNotIn("SE007", self.codes("--all"))

@@ -58,6 +58,10 @@ extension NixOSDifference {
       outcome: .refused(instead: #"set `environment.etc."NAME".enable = false` in a module"#),
       applies: { $0.value.scalarText.flatMap(Grammar.truth) == true }),
     NixOSDifference(
+      key: "files.NAME.after-change", subject: "after-change",
+      reason: "a switch runs no command for a file",
+      outcome: .refused(instead: "run it in ExecStartPre= below `unit`, or in `system.activationScripts` of a module")),
+    NixOSDifference(
       key: "repositories", reason: "it has no apt",
       outcome: .refused(instead: "add a flake to the fleet's `inputs`, and name its package with `nix`")),
     NixOSDifference(

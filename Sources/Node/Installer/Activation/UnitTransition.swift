@@ -98,6 +98,7 @@ final class UnitTransition {
     try settings.updateGroupsAndDirectories()
     // The tasks of a deferred service run before it starts, and read its files.
     try files.renderFiles(readBy: plan.firewall + plan.starting + plan.deferred + plan.reloading)
+    try FileCommands(context: context, old: plan.old, new: new).run(isRollback: plan.isRollback)
     try settings.apply(reloading: plan.systemReloads)
   }
 

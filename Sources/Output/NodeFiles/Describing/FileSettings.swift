@@ -21,6 +21,8 @@ struct FileSettings {
   private let systemFiles: [String: SystemFiles.File]
   /// The directories, links and absent paths, by the paths of the files that describe them.
   private let pathEntries: [String: PathEntry]
+  /// The `after-change` commands, by the paths of their files in the release.
+  private var fileCommands: [String: String] = [:]
 
   init(node: Node, units: [NodeDescription.Unit]) {
     var report = Report()
@@ -31,6 +33,9 @@ struct FileSettings {
     pathEntries = Dictionary(uniqueKeysWithValues: node.pathEntries.map { ($0.pathInRelease.description, $0) })
     purposes = NodeUnits.purposes(ofUnitsOn: node)
     systemFiles = Dictionary(SystemFiles(node: node).files(&report).map { ($0.path, $0) }) { first, _ in first
+    }
+    for file in node.services.flatMap(\.files) where !file.afterChange.isEmpty {
+      fileCommands[file.pathInRelease.description] = file.afterChange.joined(separator: " ")
     }
   }
 
@@ -91,6 +96,8 @@ struct FileSettings {
       setting.meaning = ChangeMeaning(.content, "sets the time zone")
     } else if let meaning = SystemFileMeaning.meaning(of: path) {
       setting.meaning = meaning
+    } else if let command = fileCommands[path] {
+      (setting.meaning, setting.removal) = (ChangeMeaning(.content, "runs `\(command)`"), harmlessRemoval)
     } else if let unit, maskedUnits.contains(unit) {
       setting.meaning = ChangeMeaning(.restart, "stops and masks \(unit)")
       setting.removal = ChangeMeaning(.restart, "no longer masks \(unit)")

@@ -14,12 +14,13 @@ extension DeploymentStep {
   /// The keys that lose access.
   var revokedLogins: [String] { effect?.revoked ?? access?.change?.revokedLogins ?? [] }
 
-  /// The plan's remarks on who gains and loses access, and on the services that end.
+  /// The plan's remarks on who gains and loses access, on the commands that run, and on the services that end.
   var accessNotes: [String] {
     var notes = AccessChange.phrases(granted: grantedLogins, revoked: revokedLogins)
     notes += (effect?.stayingLogins ?? []).map {
       "keeps access as \($0), through that user's own authorized_keys"
     }
+    notes += (effect?.commands ?? []).map { "runs `\(terminalSafe($0))`" }
     switch access {
     case .compared(let change):
       notes += [change.otherPorts].compactMap(\.self) + change.ports.map(\.description)

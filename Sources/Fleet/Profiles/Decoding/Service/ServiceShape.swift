@@ -8,7 +8,7 @@ internal import YAMLSources
 enum ServiceShape {
   /// The keys that work beside the `existing-unit` of a NixOS module.
   static let ofModule: KeySelection = .init(keys: [
-    ServiceKeys.service, ServiceKeys.existingUnit, ServiceKeys.description, ServiceKeys.parameters,
+    ServiceKeys.service, ServiceKeys.existingUnit, ServiceKeys.isWrapper, ServiceKeys.description, ServiceKeys.parameters,
     ServiceKeys.ports, ServiceKeys.health, ServiceKeys.tasks, ServiceKeys.posture, ServiceKeys.user,
     ServiceKeys.credentials, ServiceKeys.hasData, ServiceKeys.safeToCopy, ServiceKeys.mayLose,
     ServiceKeys.state, ServiceKeys.writes,
@@ -66,7 +66,9 @@ enum ServiceShape {
           node: node.name.value.description))
     }
     guard node.target.isNixOS else {
-      return ProcessSettingCheck.report(on: template)
+      var report = ProcessSettingCheck.report(on: template)
+      report.merge(WrapperUnitCheck.report(on: template, of: node))
+      return report
     }
     // NixOS is the default, so the mistake may be in the node.
     let targetAdvice =

@@ -7,7 +7,7 @@ enum FileKeys {
     "a file",
     keys: [
       path, mode, owner, group, toml, json, yaml, env, text, source, url, sha256, builtin, directory, link, absent, build,
-      exclude, publicFiles, fill, keep, restart, readOnNixOS,
+      exclude, publicFiles, fill, keep, restart, afterChange, readOnNixOS,
     ])
 
   /// The value stays a text, because a final slash is only valid if the path names a directory.
@@ -115,6 +115,11 @@ enum FileKeys {
     "restart", type: Grammar.boolean,
     summary: "Whether a change restarts the service although it has `reload`.", default: "false",
     example: "true")
+
+  static let afterChange: Field = .init(
+    "after-change", type: .list(.argument, minimum: 1),
+    summary: "Command that runs as root when a node gets the file or it changes, before services start or reload.",
+    effect: .outputs([.bundle]), example: "[/usr/sbin/postmap, /etc/postfix/transport]")
 
   static let readOnNixOS: DefaultedKey<Bool> = .init(
     "read-on-nixos", type: Grammar.boolean,

@@ -9,7 +9,7 @@ enum ServiceKeys {
   static let partial: ObjectSchema = .init("a service", keys: overridableKeys)
 
   private static let overridableKeys: [any KeyDeclaration] = [
-    description, documentation, unitName, parameters, existingUnit, container, packages, repositories,
+    description, documentation, unitName, parameters, existingUnit, isWrapper, container, packages, repositories,
     replacesPackages, replaces, program, command, start, requires, wants, after, ports, state, hasData, safeToCopy, mayLose,
     writes,
     runtimeDirectory, workingDirectory, user, credentials, environment, environmentFile, sandbox, limits,
@@ -51,6 +51,11 @@ enum ServiceKeys {
       drop-in.
       """,
     example: "etcd.service")
+
+  static let isWrapper: DefaultedKey<Bool> = .init(
+    "wrapper", type: Grammar.boolean,
+    summary: "States that the `existing-unit` is meant, although it only starts other units.",
+    default: "false", effect: .fact, example: "true")
 
   static let container: Field = .init(
     "container", type: .variants(ContainerKeys.variants),

@@ -78,7 +78,7 @@ enum CommandResolution {
   }
 
   /// Returns the words of the command under `key`, and reports a first word that is not an absolute path.
-  private static func resolveCommandLine(
+  static func resolveCommandLine(
     of key: Field, in tree: YAMLNode, using evaluation: inout Evaluation
   ) -> [Sourced<String>] {
     let written = tree[key]?.elements ?? []

@@ -66,6 +66,9 @@ enum FileResolution {
       }
       files[index].content = FileFilling.fill(content, of: node, &evaluation)
       files[index].secrets = evaluation.fileSecrets ?? []
+      evaluation.fileSecrets = nil
+      files[index].afterChange = CommandResolution.resolveCommandLine(of: FileKeys.afterChange, in: node, using: &evaluation)
+        .map(\.value)
       files[index].keep = node[FileKeys.keep]
       files[index].isReadOnNixOS = node[FileKeys.readOnNixOS].value
       files[index].restarts = resolveRestart(of: node, in: template.tree, using: &evaluation)
