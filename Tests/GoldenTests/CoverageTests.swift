@@ -74,6 +74,7 @@ import YAMLSources
     "NB070": "publish knows the boot image's kernel, and check does not: see Tests/Disks/Guard",
     "CE045": "build reads its previous results, and check does not: see BuiltSecretTests",
     "FL088": "check runs no build step: see Tests/Output/Shipping",
+    "FL138": "check downloads nothing: see Tests/Tool/Commands",
     "FL089": "check runs no build step: see Tests/Output/Shipping",
     "FL099": "check runs no build step: see Tests/Output/Shipping",
     "FL110": "check gets no image: see Tests/Output/Shipping",

@@ -1,3 +1,4 @@
+internal import Bundles
 internal import InstallerCalls
 
 /// The node's users and groups, parsed directly from /etc/passwd and /etc/group.

@@ -1,0 +1,2 @@
+service: db
+existing-unit: postgresql

@@ -1,0 +1,4 @@
+service: tools
+packages: [vendor-tools]
+repositories:
+  vendor: {url: "https://apt.my.example", suite: bookworm-vendor, key: keys/vendor.asc}
