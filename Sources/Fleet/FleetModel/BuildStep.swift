@@ -55,7 +55,8 @@ public struct BuildStep: Sendable {
   /// - Parameter excluded: Names in the archive that nodes do not get.
   public init(fetching download: Download, excluded: [String]) {
     self.init(
-      command: [download.keptDirectory], output: download.url, excluded: excluded, usesAgent: false, directory: "/",
+      command: [download.keptDirectory], output: download.url, excluded: excluded, usesAgent: false,
+      directory: "/",
       inputs: download.digest.value)
     self.download = download
   }

@@ -19,7 +19,8 @@ public struct Download: Sendable {
 
   /// Whether it is unpacked, because its name ends in `.tar`, `.tar.*`, `.tgz` or `.zip`.
   public var isArchive: Bool {
-    let endings = fileName.lowercased().split(separator: ".", omittingEmptySubsequences: false).dropFirst().suffix(2)
+    let endings = fileName.lowercased().split(separator: ".", omittingEmptySubsequences: false).dropFirst()
+      .suffix(2)
     return endings.contains("tar") || endings.last == "tgz" || endings.last == "zip"
   }
 }

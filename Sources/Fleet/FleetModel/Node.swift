@@ -150,7 +150,9 @@ public struct Node: Sendable {
       $0.url.map { _ in "ca-certificates" }
     }
     let zones = target.hasApt ? timeZone.map { [$0.map { _ in "tzdata" }] } ?? [] : []
-    return (packages + services.flatMap(\.packages) + secure + zones).filter { seen.insert($0.value).inserted }
+    return (packages + services.flatMap(\.packages) + secure + zones).filter {
+      seen.insert($0.value).inserted
+    }
   }
 
   /// The packages that apt may remove: its own, then those of its services.

@@ -19,7 +19,9 @@ public struct PathEntry: Sendable {
     self.kind = kind
   }
 
-  public var directoryRights: DirectoryRights? { if case .directory(let rights) = kind { rights } else { nil } }
+  public var directoryRights: DirectoryRights? {
+    if case .directory(let rights) = kind { rights } else { nil }
+  }
 
   public var linkTarget: String? { if case .link(let target) = kind { target } else { nil } }
 
@@ -30,7 +32,8 @@ public struct PathEntry: Sendable {
     case .link(let target): return "a link to \(target)"
     case .directory(let rights):
       let parts = [
-        rights.owner.map { "owner \($0)" }, rights.group.map { "group \($0)" }, rights.mode.map { "mode \($0)" },
+        rights.owner.map { "owner \($0)" }, rights.group.map { "group \($0)" },
+        rights.mode.map { "mode \($0)" },
       ].compactMap(\.self)
       return parts.isEmpty ? "a directory" : "a directory with " + parts.joined(separator: ", ")
     }

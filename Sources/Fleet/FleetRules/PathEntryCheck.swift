@@ -22,7 +22,9 @@ enum PathEntryCheck {
       let earlier = entries[..<index].first { $0.path.value == entry.path.value && $0.kind != entry.kind }
       let isDirectory = entry.directoryRights != nil
       let others = contents + entries.map(\.path).filter { $0.value != entry.path.value }
-      let covered = others.first { isDirectory ? $0.value == entry.path.value : $0.value.isAtOrBelow(entry.path.value) }
+      let covered = others.first {
+        isDirectory ? $0.value == entry.path.value : $0.value.isAtOrBelow(entry.path.value)
+      }
       guard let other = earlier?.path ?? covered else { continue }
       report.add(
         Diagnostic(

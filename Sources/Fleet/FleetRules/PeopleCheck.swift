@@ -5,10 +5,11 @@ internal import FleetModel
 enum PeopleCheck {
   static let rule: Rule = Rule(
     "FL136", "user-account-taken", stopsOnlyReleases: true,
-    finds: "An entry of `access.users` with the name of an admin, of `access.user` or of a service's user, or with another's `uid`.",
+    finds:
+      "An entry of `access.users` with the name of an admin, of `access.user` or of a service's user, or with another's `uid`.",
     why: "The person would get the rights and the files of the other account.",
-    example: "access: {user: deploy, users: {deploy: {keys: […]}}}",
-    instead: "access: {user: deploy, users: {editor: {keys: […]}}}")
+    example: "access: {user: deploy, users: {deploy: {keys: [ssh-ed25519 …]}}}",
+    instead: "access: {user: deploy, users: {editor: {keys: [ssh-ed25519 …]}}}")
 
   static func report(on node: Node) -> Report {
     var report = Report()

@@ -38,6 +38,9 @@ public struct ReleaseDescription: Equatable, Sendable {
   /// The logins by their fingerprints, because a key keeps its access when its comment changes.
   var grants: Grants {
     Grants(
-      logins.map { Grants.Login(user: $0.user, key: String($0.key.prefix { $0 != " " }), label: $0.key, groups: $0.groups) })
+      logins.map {
+        Grants.Login(
+          user: $0.user, key: String($0.key.prefix { $0 != " " }), label: $0.key, groups: $0.groups)
+      })
   }
 }

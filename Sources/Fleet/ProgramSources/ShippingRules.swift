@@ -72,9 +72,11 @@ public enum ShippingRules {
     ignoreWhen: "You only want to check the profiles, as in a fresh clone.")
   public static let failedDownload: Rule = Rule(
     "FL138", "download-refused",
-    finds: "A download with another digest than its `sha256`, or an archive that is damaged, too large or leads out of its directory.",
+    finds:
+      "A download with another digest than its `sha256`, or an archive that is damaged, too large or leads out of its directory.",
     why: "Nodes would get something else than the profile names.",
-    example: "sha256: 22b91f68…  # of the former version", instead: "sha256: 6809dd0b…  # as its makers publish it")
+    example: "program: {server: {url: …, sha256: 22b91f68…}}  # of the former version",
+    instead: "program: {server: {url: …, sha256: 6809dd0b…}}  # as its makers publish it")
 
   public static let failedBuild: Rule = Rule(
     "FL088", "build-step-failed",

@@ -46,7 +46,8 @@ public struct Grants {
   }
 
   private static func describe(group: String) -> String {
-    "the group " + group + (BundleManifest.Person.rootGroups.contains(group) ? ", which amounts to being an admin" : "")
+    "the group " + group
+      + (BundleManifest.Person.rootGroups.contains(group) ? ", which amounts to being an admin" : "")
   }
 }
 

@@ -64,13 +64,16 @@ extension BundleManifest {
       for row in value["directories"]?.elements ?? [] {
         directories.append(
           DeclaredDirectory(
-            path: row.text("path"), owner: row["user"]?.text, group: row["group"]?.text, mode: row["mode"]?.number))
+            path: row.text("path"), owner: row["user"]?.text, group: row["group"]?.text,
+            mode: row["mode"]?.number))
       }
       requiredGroups = value.texts("groups")
       absentPaths = value.texts("absent")
       sshPorts = (value["ssh_ports"]?.elements ?? []).compactMap { $0.number }
       if let path = paths.first(where: { !BundleManifest.isPath($0) }) { throw .path(path) }
-      guard directories.allSatisfy({ (0...0o3777).contains($0.mode ?? 0) }) else { throw .field("directories") }
+      guard directories.allSatisfy({ (0...0o3777).contains($0.mode ?? 0) }) else {
+        throw .field("directories")
+      }
     }
   }
 
@@ -83,7 +86,9 @@ extension BundleManifest {
       let isRendered = host.madeFiles.contains(path)
       let storedPath = isRendered ? FileRecipe.path(of: path) : path
       let digest = { (manifest: BundleManifest?) in manifest?.files.first { $0.path == storedPath }?.digest }
-      let isDue = old?.baseline.fileCommands[path] != command || digest(old) != digest(self) || isRendered && hasNewSecrets
+      let isDue =
+        old?.baseline.fileCommands[path] != command || digest(old) != digest(self)
+        || isRendered && hasNewSecrets
       return isDue ? command : nil
     }
   }
@@ -92,7 +97,8 @@ extension BundleManifest {
   public struct Person: Sendable {
     /// The groups whose members can become root.
     static let rootGroups: [String] = [
-      "admin", "disk", "docker", "incus-admin", "kmem", "libvirt", "libvirtd", "lxd", "podman", "root", "shadow",
+      "admin", "disk", "docker", "incus-admin", "kmem", "libvirt", "libvirtd", "lxd", "podman", "root",
+      "shadow",
       "sudo", "wheel",
     ]
 

@@ -27,7 +27,9 @@ extension BundleManifest {
 
   /// The earliest format that can hold it.
   public var format: String {
-    if baseline.json != nil || files.contains(where: { $0.group != nil }) { return BundleFormat.baselineIdentifier }
+    if baseline.json != nil || files.contains(where: { $0.group != nil }) {
+      return BundleFormat.baselineIdentifier
+    }
     let hasExtendedPorts = ports.contains { $0.lastNumber != nil || $0.isAddressUnmanaged }
     if nixOSRequirements != nil || peers.contains(where: { $0.group != nil }) || hasExtendedPorts {
       return BundleFormat.nixOSIdentifier

@@ -60,7 +60,9 @@ public struct BundleFile: Sendable {
 
   /// Makes the file for a download, or what stands for it until it is fetched.
   init(_ file: DownloadedFile) {
-    let content = file.content.map { Content.file(path: $0.path.value, digest: $0.digest.value, size: $0.size) }
+    let content = file.content.map {
+      Content.file(path: $0.path.value, digest: $0.digest.value, size: $0.size)
+    }
     self.init(
       path: file.path.value, fileClass: .data, mode: file.mode, owner: file.owner,
       content: content ?? .bytes(file.step.version.bytes), origin: file.step.output.origin)
@@ -232,7 +234,9 @@ public enum BundleContents {
         known[file.path.value] = Declaration(.environment, owner: file.owner.value)
       }
     }
-    for path in node.repositories.compactMap({ TargetPath($0.path) }) { known[path] = Declaration(.repository) }
+    for path in node.repositories.compactMap({ TargetPath($0.path) }) {
+      known[path] = Declaration(.repository)
+    }
     return known
   }
 }

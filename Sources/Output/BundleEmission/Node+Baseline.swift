@@ -23,7 +23,8 @@ extension Node {
       case .directory(let rights):
         baseline.directories.append(
           BundleManifest.DeclaredDirectory(
-            path: path, owner: rights.owner?.description, group: rights.group?.description, mode: rights.mode?.bits))
+            path: path, owner: rights.owner?.description, group: rights.group?.description,
+            mode: rights.mode?.bits))
       }
     }
     let namedGroups =
@@ -31,7 +32,8 @@ extension Node {
       + entries.compactMap(\.directoryRights?.group)
     let createdGroups =
       accounts.map(\.name) + access.admins.map(\.name) + access.users.flatMap { [$0.name] + $0.groups }
-    baseline.requiredGroups = Set(namedGroups).subtracting(createdGroups.map(\.value)).map(\.description).sorted()
+    baseline.requiredGroups = Set(namedGroups).subtracting(createdGroups.map(\.value)).map(\.description)
+      .sorted()
     return baseline
   }
 }

@@ -56,7 +56,8 @@ struct ConfigurationModule {
     var variables = NixSet()
     variables.add("zone", to: .literal(zone.value), zone.origin)
     variables.add("tzdata", to: .reference("pkgs", "tzdata"), zone.origin)
-    let script = #"test -f "$tzdata/share/zoneinfo/$zone" || { echo "there is no time zone $zone" >&2; exit 1; }; touch "$out""#
+    let script =
+      #"test -f "$tzdata/share/zoneinfo/$zone" || { echo "there is no time zone $zone" >&2; exit 1; }; touch "$out""#
     let check = NixExpression.apply(
       .reference("pkgs", "runCommand"), [.literal("time-zone"), .set(variables), .literal(script)])
     module.add(["system", "checks"], to: .list([check]), zone.origin)

@@ -1,7 +1,7 @@
 import Bundles
 import Diagnostics
-import FleetModel
 import Encodings
+import FleetModel
 import SystemdUnits
 
 /// The bytes of a service's configuration files.

@@ -86,7 +86,9 @@ extension SystemFiles {
         meaning: ChangeMeaning(.port, "changes who can log in").reloading(BundleManifest.HostChanges.sshUnit)),
       File(
         path: "/etc/imagegen/users",
-        lines: node.access.users.map { "\($0.name.value):\($0.userID?.value.description ?? ""):\($0.groupNames.joined(separator: ","))" },
+        lines: node.access.users.map {
+          "\($0.name.value):\($0.userID?.value.description ?? ""):\($0.groupNames.joined(separator: ","))"
+        },
         origin: node.access.users.first?.name.origin ?? origin,
         meaning: ChangeMeaning(.port, "changes the accounts or groups of users")),
       File(

@@ -146,7 +146,9 @@ private struct Collector {
   private mutating func addPathEntries() {
     for entry in node.pathEntries {
       let description = JSONValue.object(["is": .string(entry.summary)]).pretty
-      add("files", entry.pathInRelease.description, kind: .configuration, .bytes(description), entry.path.origin)
+      add(
+        "files", entry.pathInRelease.description, kind: .configuration, .bytes(description), entry.path.origin
+      )
     }
     if let (path, recipe) = node.timeZoneRecipe, let origin = node.timeZone?.origin {
       add("files", path.description, kind: .configuration, .bytes(recipe.bytes), origin)

@@ -29,7 +29,10 @@ struct SystemFiles {
   }
 
   private func all(_ report: inout Report) -> [File] {
-    [hosts, modules, sysctl(&report), accounts, directories, fileCommands, firewall(&report), firewallGenerator] + networks
+    [
+      hosts, modules, sysctl(&report), accounts, directories, fileCommands, firewall(&report),
+      firewallGenerator,
+    ] + networks
       + aptFiles
       + loginFiles + stamps
   }
@@ -77,7 +80,8 @@ struct SystemFiles {
   private var fileCommands: File {
     let files = node.services.flatMap(\.files).filter { !$0.afterChange.isEmpty }
     return File(
-      path: "/etc/imagegen/after-change", lines: files.map { "\($0.path.value): " + UnitQuoting.execLine($0.afterChange) },
+      path: "/etc/imagegen/after-change",
+      lines: files.map { "\($0.path.value): " + UnitQuoting.execLine($0.afterChange) },
       origin: files.first?.path.origin ?? .standard("after-change"),
       meaning: ChangeMeaning(.content, "runs the new `after-change` commands"), mattersWhenRemoved: false)
   }

@@ -5,7 +5,9 @@ internal import Encodings
 /// Every text is in double quotes, so that no reader takes it for another type, and a node can put a secret into it.
 enum YAMLWriter {
   /// The words that some version of YAML does not read as a text.
-  private static let reservedWords: Set<String> = ["y", "n", "yes", "no", "on", "off", "true", "false", "null"]
+  private static let reservedWords: Set<String> = [
+    "y", "n", "yes", "no", "on", "off", "true", "false", "null",
+  ]
 
   static func text(of value: JSONValue) -> String { lines(of: value).map { $0 + "\n" }.joined() }
 

@@ -25,7 +25,8 @@ enum SystemNames {
     var report = unitNames(of: node)
     let name = node.name.value.description
     for service in node.services where node.target.isNixOS {
-      for path in service.files.map(\.path) + service.pathEntries.filter({ $0.linkTarget != nil }).map(\.path) {
+      for path in service.files.map(\.path) + service.pathEntries.filter({ $0.linkTarget != nil }).map(\.path)
+      {
         guard let systemPath = SystemPath.containing(path.value.description), systemPath.kind == .reserved
         else {
           continue

@@ -42,7 +42,10 @@ struct NodePageRows {
       ("Disk", node.disk.map { "\($0.first.designation), \($0.size.value)" } ?? ""),
       ("Services", "\(node.services.count), in \(units.count) unit\(units.count == 1 ? "" : "s")"),
       ("Ports", servicePorts.isEmpty ? "" : "\(servicePorts.count) (\(open) of them open to other machines)"),
-      (unratedUnits.isEmpty ? "Most exposed" : "Most exposed of the rated", worst.map { "\($0.name) (\(Self.score($0.exposure ?? 0)) of 10)" } ?? ""),
+      (
+        unratedUnits.isEmpty ? "Most exposed" : "Most exposed of the rated",
+        worst.map { "\($0.name) (\(Self.score($0.exposure ?? 0)) of 10)" } ?? ""
+      ),
       ("Not rated", unratedUnits.joined(separator: ", ")),
       ("Time zone", node.timeZone?.value ?? ""),
       ("Firewall", node.closesOtherPorts ? "closes the ports that no service declares" : ""),
@@ -61,7 +64,9 @@ struct NodePageRows {
     ReleaseDescription(of: node).logins.map { [.code($0.user), .words($0.rights), .words($0.key)] }
   }
 
-  var pathEntries: [[HTML.Cell]] { node.pathEntries.map { [.code($0.path.value.description), .words($0.summary)] } }
+  var pathEntries: [[HTML.Cell]] {
+    node.pathEntries.map { [.code($0.path.value.description), .words($0.summary)] }
+  }
 
   /// The most exposed first.
   var exposures: [[HTML.Cell]] {

@@ -213,11 +213,13 @@ struct NodeOverview {
     guard !listeners.isEmpty else { return }
     let ports = listeners.map { "\($0.transport) \($0.port)" }
     section.addField(
-      "undeclaredListeners", value: .array(listeners.map(\.json)), note: "undeclared ports: \(ports.abridged())")
+      "undeclaredListeners", value: .array(listeners.map(\.json)),
+      note: "undeclared ports: \(ports.abridged())")
     section.report.merge(
       node.finding(
         HostRules.undeclaredListener,
-        message: "leaves ports open that no service declares: " + terminalSafe(listeners.map(\.text).joined(separator: ", ")),
+        message: "leaves ports open that no service declares: "
+          + terminalSafe(listeners.map(\.text).joined(separator: ", ")),
         help: "set `firewall: closed`, and add those that others need to the `ports` of a service"))
   }
 

@@ -38,7 +38,8 @@ public enum HostRules {
   public static let undeclaredListener: Rule = Rule(
     "RO204", "undeclared-port-open", .warning,
     finds: "A program that listens on a port which no service declares, on a node with `firewall: true`.",
-    why: "That firewall closes only the declared ports, so everyone who reaches the node can connect to the others.",
+    why:
+      "That firewall closes only the declared ports, so everyone who reaches the node can connect to the others.",
     example: "firewall: true  # while Alertmanager also listens on port 9094", instead: "firewall: closed",
     ignoreWhen: "A firewall of your own closes the port.")
 
@@ -104,7 +105,8 @@ public enum HostRules {
 
   /// All of them, in order of code.
   public static let all: [Rule] = [
-    unreadable, leaders, keptBack, lostSetting, undeclaredListener, otherNetworkTool, closedByUfw, noRoom, noRelease,
+    unreadable, leaders, keptBack, lostSetting, undeclaredListener, otherNetworkTool, closedByUfw, noRoom,
+    noRelease,
     otherDistribution, lockout,
   ]
 }

@@ -520,17 +520,20 @@ extension NodeRule {
       NodeManual(
         "ND068", "listener-cut-off",
         finds: "A program that listens on a port which `firewall: closed` is about to close.",
-        why: "No service declares the port, so its callers would lose the connection without anyone noticing.",
+        why:
+          "No service declares the port, so its callers would lose the connection without anyone noticing.",
         example: "firewall: closed  # while Alertmanager listens on port 9094",
         instead: "ports: {gossip: {tcp: 9094, from: [peers]}}  # in its service",
         skipWhen: "Nobody else has to reach the program.")
     case .unfitAccount:
       NodeManual(
         "ND069", "account-not-for-user",
-        finds: "An entry of `access.users` for a system account, an account with sudo, or a user ID that does not fit.",
+        finds:
+          "An entry of `access.users` for a system account, an account with sudo, or a user ID that does not fit.",
         why: "The person would get rights or files that the profile does not give them.",
-        example: "users: {debian: {keys: […]}}  # the cloud image's account, which has sudo",
-        instead: "users: {editor: {keys: […]}}")
+        example:
+          "access: {users: {debian: {keys: [ssh-ed25519 …]}}}  # the cloud image's account, which has sudo",
+        instead: "access: {users: {editor: {keys: [ssh-ed25519 …]}}}")
     case .droppedPort:
       NodeManual(
         "ND064", "dropped-port-still-listens",

@@ -35,7 +35,8 @@ public struct TemporaryFileLine: Hashable, Sendable {
     let path = UnitQuoting.listWord(path.description) ?? path.description
     let prefix = kind == .directory && isLeftAlone ? ":" : ""
     let owner = owner.map { prefix + $0.description } ?? "-"
-    return "\(kind.rawValue) \(path) \(mode.map { prefix + $0.description } ?? "-") \(owner) \(group?.description ?? owner) -"
+    return
+      "\(kind.rawValue) \(path) \(mode.map { prefix + $0.description } ?? "-") \(owner) \(group?.description ?? owner) -"
   }
 }
 

@@ -92,6 +92,8 @@ import Testing
       guard key.path.dropLast().last != "build" else { continue }
       // The base has a program. Tests/Output/Shipping/test_containers.py tries this one.
       guard key.description != "container.init" else { continue }
+      // These only answer a finding. Tests/Tool/Commands/test_baseline.py tries them.
+      guard !["wrapper", "other-release"].contains(key.path.last) else { continue }
       count += 1
       let hasLeader = key.path.starts(with: ["health", "leader"])
       let without = hasLeader ? leading : plain

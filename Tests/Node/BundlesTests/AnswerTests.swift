@@ -19,6 +19,7 @@ import Testing
     status.certificates = [.init(path: "/a.crt", notAfter: "later")]
     status.groups = [.init(name: "store", voters: 3, unit: "b.service", votes: true)]
     status.lostSettings = [.init(key: "vm.swappiness", wanted: "1", found: "60", file: "/etc/sysctl.conf")]
+    status.undeclaredListeners = [.init(transport: "tcp", port: 111, unit: "rpcbind.service")]
     status.directories = ["/var/lib/b"]
     status.keys = .init(trusted: ["01"], revoked: ["02"], threshold: 2, problem: "what")
     status.lastRun = .init(
@@ -39,6 +40,7 @@ import Testing
     (plan.restarts, plan.reloads, plan.stops) = (["d.service"], ["e.service"], ["f.service"])
     (plan.removedPackages, plan.aptObstacle) = (["g"], "no lists")
     (plan.returningSettings, plan.overriddenSettings) = (["h = 1"], ["i in /etc/sysctl.conf"])
+    plan.commands = ["/usr/sbin/postmap /etc/postfix/transport"]
     #expect(ReleasePlan(plan.json) == plan)
   }
 

@@ -25,6 +25,9 @@ import Testing
     "service",
   ]
 
+  /// They only answer a finding. Tests/Tool/Commands/test_baseline.py tries them.
+  private static let statements: Set = ["wrapper", "repositories.NAME.other-release"]
+
   /// The fleet has one valid value for each, so another one can only show that it is read.
   private static let fixed: Set = [
     "cluster-config.primary", "cluster-config.groups", "groups.NAME.service", "networks.NAME.on-link", "mode",
@@ -49,7 +52,7 @@ import Testing
     var fleet = KeyFleet(node: try #require(Self.nodes[kind]))
     let keys = ProfileManual.keys.filter { [.fleet, .node, .service].contains($0.place) }
     var faults: [String] = []
-    for key in keys where !Self.structure.contains(key.description) {
+    for key in keys where !Self.structure.union(Self.statements).contains(key.description) {
       // A node with few outputs is only asked for the keys that say where they have an effect, and one that
       // imagegen does not install has one finding for all of its disk.
       if kind.hasSuffix("alone"), key.field.effect == nil || key.path[0] == "disk" { continue }

@@ -19,7 +19,9 @@ struct KeyFleet {
   /// The fleet without a key's example, and with it.
   mutating func pair(for key: ProfileKey) throws -> (without: TextFleet, with: TextFleet) {
     let name = key.description
-    let context = Self.contexts.last { name == $0.key || name.hasPrefix($0.key + ".") }?.value ?? ""
+    var context = Self.contexts.last { name == $0.key || name.hasPrefix($0.key + ".") }?.value ?? ""
+    // Fleets have keys with the same names.
+    if key.place == .service, name.hasPrefix("repositories.") { context = Self.ownRepository }
     var lines = key.snippet.split(separator: "\n").map(String.init)
     if let value = Self.values[name], let last = lines.popLast() {
       lines.append(last.prefix { $0 != ":" } + ": " + value)
@@ -124,7 +126,8 @@ struct KeyFleet {
     """,
     "own/app/server": program, "own/app/tests/a": "a", "own/other/server": program + " -e",
     "own/shop.ini": "[shop]",
-    "base/keys/old.asc": armour("mANvbGQ="), "own/keys/apt.asc": armour("mANuZXc="),
+    "base/keys/old.asc": armour("mANvbGQ="), "own/keys/old.asc": armour("mANvbGQ="),
+    "own/keys/apt.asc": armour("mANuZXc="),
     "own/nix/postgresql.nix": "{ }", "own/nix/node01.nix": "{ }",
   ]
 
@@ -135,6 +138,9 @@ struct KeyFleet {
     "server}}}}", with: "server, build: {command: [a], output: a}}}}}")
   private static let builtFile =
     "override: {store: {files: {config: {json: null, source: app, build: {command: [a], output: a}}}}}"
+
+  private static let ownRepository =
+    "override: {store: {repositories: {own: {url: 'https://old.example/debian', suite: stable, key: keys/old.asc}}}}"
 
   private static let boxed: String = "services+: [box]"
 
@@ -345,6 +351,10 @@ struct KeyFleet {
     "program.NAME.build": builtProgram, "program.NAME.public": builtProgram,
     "files.NAME.build": builtFile, "files.NAME.public": builtFile,
     "files.NAME.exclude": "override: {store: {files: {config: {json: null, source: app}}}}",
+    "files.NAME.url":
+      "override: {store: {files: {config: {json: null, url: 'https://old.example/a', sha256: \(digest)}}}}",
+    "files.NAME.link": "override: {store: {files: {config: {json: null, path: /etc/a/b, link: c}}}}",
+    "access.users": "access: {users: {editor: {keys: [\(publicKey)]}}}",
     "files.NAME.text": "override: {store: {files: {config: {json: null, text: a}}}}",
     "ports.NAME.udp": "override: {store: {join: {to: leader.admin}, setup: {port: admin}}}",
     "health.live.dns": "override: {store: {health: {live: {dns: dns, name: a.example}}}}",
@@ -371,6 +381,8 @@ struct KeyFleet {
     "cluster-config.path": "/etc/cluster.json", "cluster-config.primary": "none",
     "cluster-config.groups": "[none]",
     "groups.NAME.service": "none", "networks.NAME.on-link": "false",
+    "repositories": "{own: {url: 'https://new.example/debian', suite: stable, key: keys/apt.asc}}",
+    "repositories.NAME.suite": "testing",
     "requires": "[cache]",
     "environment": "{COLOUR: red}",
     "files": "{more: {text: a}}",

@@ -4,6 +4,7 @@ import json
 import re
 import socket
 import subprocess
+from typing import ClassVar
 
 from firewall import LISTENER
 from lab import LabCase, eventually
@@ -60,8 +61,9 @@ class Firewall(BaselineCase):
     exporter = listener("tcp,0.0.0.0,9100", "tcp,0.0.0.0,80", "tcp,0.0.0.0,9094") | {
         "ports": {"metrics": {"tcp": 9100, "from": [{"each": "monitor"}]}, "web": {"tcp": 80, "from": ["clients"]}},
         "health": {"ready": {"tcp": "web"}, "steady": "0s"}}
-    services = {"exporter": exporter, "monitor": {"files": {"targets": {"yaml": {"each": "exporter", "port": "metrics", "as": "{address}:{port}"}}}}}
-    placement = {"node01": ["exporter"], "node02": ["monitor"]}
+    services: ClassVar = {
+        "exporter": exporter, "monitor": {"files": {"targets": {"yaml": {"each": "exporter", "port": "metrics", "as": "{address}:{port}"}}}}}
+    placement: ClassVar = {"node01": ["exporter"], "node02": ["monitor"]}
 
     def reachable(self, caller=None, ports=(22, 80, 7000, 9094, 9100)):
         if caller is None:
@@ -121,7 +123,7 @@ class Firewall(BaselineCase):
 
 
 class People(BaselineCase):
-    shared = {"share": {"files": {"dumps": {"path": "/srv/dumps", "directory": True, "group": "editors", "mode": "2775"}}}}
+    shared: ClassVar = {"share": {"files": {"dumps": {"path": "/srv/dumps", "directory": True, "group": "editors", "mode": "2775"}}}}
 
     @classmethod
     def setUpClass(cls):
@@ -176,6 +178,24 @@ class People(BaselineCase):
         self.assertIsNone(self.log_in("true"))
         self.assertEqual([sorted(self.on(f"id -Gn {name}").split()) for name in ("editor", "old")], [["editor", "video"], ["audio", "games", "old"]])
         self.assertEqual(self.on("cat /home/editor/notes /srv/dumps/a"), "notes\nmine")
+
+    def test_5_the_hosts_own_settings_of_sshd_neither_undo_a_login_nor_a_revocation(self):
+        self.on(f"""mkdir /etc/ssh/central; echo '{self.key}' | tee /etc/ssh/central/late >/etc/ssh/central/old; cp /root/.ssh/authorized_keys /etc/ssh/central/root
+            printf 'AuthorizedKeysFile /etc/ssh/central/%%u\\nAllowGroups ro?t ssh-*\\n' >/etc/ssh/sshd_config.d/10-policy.conf; systemctl reload ssh""")
+        self.write(access=self.users(late={}))
+        said = self.deploy(status=1)
+        self.assertIn("would accept keys in the home directory of late", said)
+        *lines, path = re.search(r"put the lines `(.*?)` and `(.*?)` into (\S+conf)", said).groups()
+        self.lab.on("node01", f"cat >{path}", text="\n".join([*lines, ""]))
+        self.assertIn("AllowGroups of sshd would keep late out", self.deploy(status=1))
+        self.write(access=self.users(late={"groups": ["ssh-users"]}))
+        self.deploy()
+        self.assertEqual(self.log_in("id -un", "late"), "late")
+        self.on("groupadd ssh-others; gpasswd -a late ssh-others")
+        self.write()
+        self.deploy()
+        self.assertIsNone(self.log_in("true", "late"))
+        self.assertEqual(self.on("cat /etc/ssh/central/old"), self.key)
 
 
 class PeopleOnDebian12(People):
@@ -321,3 +341,15 @@ class Commands(BaselineCase):
         self.write_table("broken")
         self.assertIn("exited with status 3: bad table", self.deploy(status=1))
         self.assertEqual(self.on("cat /etc/mail/table /root/seen").replace("\n", ""), "oneone")
+
+
+class Triggers(BaselineCase):
+    def test_remove_stops_a_unit_that_its_socket_starts_again(self):
+        self.on("""cd /usr/lib/systemd/system; printf '[Socket]\\nListenDatagram=/run/relay\\nTriggerLimitBurst=0\\n' >relay.socket
+            printf '[Unit]\\nStartLimitBurst=0\\n[Service]\\nExecStart=/bin/sleep infinity\\n' >relay.service; systemctl daemon-reload""")
+        self.write({"relay": {"existing-unit": "relay", "health": {"steady": "0s"}}})
+        self.deploy()
+        self.on("systemctl stop relay.service; systemctl start relay.socket; logger --socket /run/relay unread")
+        eventually(lambda: self.on("systemctl is-active relay.service || :") == "active")
+        self.lab.run("imagegen remove node01 --yes")
+        self.assertEqual(self.on("systemctl is-active relay.service || :"), "inactive")

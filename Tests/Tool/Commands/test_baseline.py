@@ -225,3 +225,42 @@ class Wrappers(BaselineCase):
                 self.assertEqual(self.errors(), [])
         self.write("services/app.yaml", {"service": "app", "existing-unit": "postfix"})
         self.assertEqual(self.errors(), [])
+        self.write_service("app", wrapper=True)
+        self.assert_refused("wrapper is set without existing-unit")
+
+
+class Advice(BaselineCase):
+    def test_a_file_for_sudo_stays_roots_and_another_one_must_be_readable(self):
+        self.write_service("app", user="app", files={"rule": {"path": "/etc/sudoers.d/app", "text": "# none", "mode": "0440"}})
+        self.assertEqual(self.errors(), [])
+        self.write_service("app", user="app", files={"rule": {"path": "/etc/app/rule", "text": "# none", "mode": "0440"}})
+        self.assert_refused("PR041")
+
+    def test_an_override_makes_a_file_absent_as_the_error_says(self):
+        self.write_service("app", files={"note": {"text": "a"}})
+        self.write_node("a", {"lan": "10.9.0.11"}, ["app"], override={"app": {"files": {"note": {"path": "/etc/note", "absent": True}}}})
+        self.assert_refused("text and absent cannot be combined.*`text: null`")
+        self.write_node("a", {"lan": "10.9.0.11"}, ["app"], override={"app": {"files": {"note": {"path": "/etc/note", "absent": True, "text": None}}}})
+        self.assertEqual(self.errors(), [])
+
+    def test_a_peer_with_dhcp_needs_only_names_from_dns(self):
+        self.write_service("app", ports={"api": {"tcp": 9000, "from": ["peers"]}}, environment={"PEERS": {"each": "app", "port": "api", "as": "{host}", "join": ","}})
+        self.write_node("b", {"lan": "dhcp"}, ["app"])
+        self.write_fleet({"networks": {"lan": {"cidr": "10.9.0.0/24"}}})
+        self.assertRegex(self.errors()[0], "FL020 .*set `names: dns`")
+        self.write_fleet({"networks": {"lan": {"cidr": "10.9.0.0/24", "names": "dns"}}})
+        self.assertEqual(self.errors(), [])
+        self.write_fleet({"networks": {"lan": {"cidr": "10.9.0.0/24", "names": "dns"}}}, networkd=True)
+        self.assertRegex(self.errors()[0], "FL020 .*has no DNS servers")
+
+
+class Differences(BaselineCase):
+    def test_diff_shows_a_changed_link_and_download_on_nixos(self):
+        self.write_fleet(target=NIXOS)
+        self.write_node("a", {"lan": "10.9.0.11"}, ["app"], disk=disk("a"))
+        for target, digest, command in ("b", "ab", "imagegen secrets shop && imagegen build --all"), ("c", "cd", "imagegen diff || :"):
+            self.write("services/app.yaml", {"service": "app", "files": {
+                "site": {"path": "/etc/site", "link": target}, "list": {"url": "https://my.example/list", "sha256": digest * 32}}})
+            said = shell(command, self.path).stdout
+        self.assertIn("changes /etc/site", said)
+        self.assertIn("changes /etc/app/list", said)

@@ -18,7 +18,11 @@ extension ReleaseDescription {
       "hostPorts": .array(ports.hostPorts.map(JSONValue.integer)),
       "closesOtherPorts": .bool(ports.closesOtherPorts),
       "logins": .array(
-        logins.map { .object(["user": .string($0.user), "key": .string($0.key), "groups": $0.groups.map { .strings($0) }]) }),
+        logins.map {
+          .object([
+            "user": .string($0.user), "key": .string($0.key), "groups": $0.groups.map { .strings($0) },
+          ])
+        }),
     ])
   }
 
@@ -30,7 +34,9 @@ extension ReleaseDescription {
       },
       closesOtherPorts: json.required("closesOtherPorts", \.boolean))
     let logins = try json.requiredList("logins") { login throws(MissingJSONMember) in
-      try Login(user: login.required("user", \.text), key: login.required("key", \.text), groups: login.optional("groups", \.texts))
+      try Login(
+        user: login.required("user", \.text), key: login.required("key", \.text),
+        groups: login.optional("groups", \.texts))
     }
     self.init(ports: ports, logins: logins, services: try json.required("services", \.texts))
   }

@@ -69,7 +69,8 @@ enum ContentScan {
             inContent
             ? isReference && entry.key != ReferenceKeys.addressFormat.name
             : ContentScan.isReferenceKey(entry.key)
-          let isContent = inContent || ["toml", "json", "yaml", "env", "environment", "entries"].contains(entry.key)
+          let isContent =
+            inContent || ["toml", "json", "yaml", "env", "environment", "entries"].contains(entry.key)
           if key.isEmpty { inInputs = entry.key == FleetKeys.inputs.name }
           if !inContent { inVariables = ["environment", "entries"].contains(entry.key) }
           markers = entry.key == FileKeys.text.name && !inContent ? node[FileKeys.fill]?.entries ?? [] : []

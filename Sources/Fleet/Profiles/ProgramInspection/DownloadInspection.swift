@@ -29,7 +29,9 @@ struct DownloadInspection {
       template.fixed.programs[index].build = step(fetching: download, of: node)
       template.fixed.programs[index].isFromSource = true
     }
-    for (name, node) in template.tree.namedEntries(in: ServiceKeys.files) { addFile(name, from: node, to: &template) }
+    for (name, node) in template.tree.namedEntries(in: ServiceKeys.files) {
+      addFile(name, from: node, to: &template)
+    }
   }
 
   private func addFile(_ name: Sourced<Name>, from node: YAMLNode, to template: inout ServiceTemplate) {
@@ -37,14 +39,17 @@ struct DownloadInspection {
     var fitting: [any KeyDeclaration] = [FileKeys.path, FileKeys.url, FileKeys.sha256]
     fitting += isArchive ? [FileKeys.exclude] : [FileKeys.mode, FileKeys.owner, FileKeys.group]
     if template.tree.contains(ServiceKeys.reload) { fitting.append(FileKeys.restart) }
-    guard let download = download(of: node, isFitting: { key in fitting.contains { $0.name == key } }) else { return }
+    guard let download = download(of: node, isFitting: { key in fitting.contains { $0.name == key } }) else {
+      return
+    }
 
     let written = node[FileKeys.path].flatMap { text in
       TargetPath(PathText.normalizedDirectory(text.value)).map { Sourced($0, text.origin) }
     }
     let defaultPath = TargetPath("/etc/\(template.fixed.name.value)/\(name.value)") ?? .root
     var file = DownloadedFile(
-      name: name, path: written ?? Sourced(defaultPath, .standard("file.path")), step: step(fetching: download, of: node))
+      name: name, path: written ?? Sourced(defaultPath, .standard("file.path")),
+      step: step(fetching: download, of: node))
     file.mode = node[FileKeys.mode].value
     file.owner = node[FileKeys.owner].value
     file.group = node[FileKeys.group]?.value
@@ -59,10 +64,13 @@ struct DownloadInspection {
       reader.add(
         Diagnostic(
           MeaningRules.payloadMissing, "url is set without sha256", at: url.span,
-          help: "add the digest that its makers publish, or that `curl -fL \(shellWord(url.value)) | sha256sum` prints"))
+          help:
+            "add the digest that its makers publish, or that `curl -fL \(shellWord(url.value)) | sha256sum` prints"
+        ))
       return nil
     }
-    for entry in node.entries where !isFitting(entry.key) || entry.key == ProgramKeys.exclude.name && !download.isArchive {
+    for entry in node.entries
+    where !isFitting(entry.key) || entry.key == ProgramKeys.exclude.name && !download.isArchive {
       reader.add(
         Diagnostic(
           ProfileRules.exclusiveKeys,
@@ -74,7 +82,8 @@ struct DownloadInspection {
 
   private func step(fetching download: Download, of node: YAMLNode) -> BuildStep {
     reader.noteBuildStep()
-    return BuildStep(fetching: download, excluded: node[ProgramKeys.exclude].map { WorkingFolder.trimmed($0.value) })
+    return BuildStep(
+      fetching: download, excluded: node[ProgramKeys.exclude].map { WorkingFolder.trimmed($0.value) })
   }
 }
 

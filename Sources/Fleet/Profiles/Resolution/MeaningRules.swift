@@ -8,7 +8,8 @@ public enum MeaningRules {
     unresolvablePeer,
     peerList, noGroup, payloadMissing, payloadDigest, conflictingDelivery, duplicateDisk,
     settingWithoutService, clusterConfig,
-    wrongDisk, payloadUnusable, UnmanagedNetworks.rule, RepositoryResolution.otherReleaseRule, WrapperUnitCheck.rule,
+    wrongDisk, payloadUnusable, UnmanagedNetworks.rule, RepositoryResolution.otherReleaseRule,
+    WrapperUnitCheck.rule,
   ]
 
   static let unknownService = Rule(

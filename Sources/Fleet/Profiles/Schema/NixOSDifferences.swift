@@ -60,7 +60,8 @@ extension NixOSDifference {
     NixOSDifference(
       key: "files.NAME.after-change", subject: "after-change",
       reason: "a switch runs no command for a file",
-      outcome: .refused(instead: "run it in ExecStartPre= below `unit`, or in `system.activationScripts` of a module")),
+      outcome: .refused(
+        instead: "run it in ExecStartPre= below `unit`, or in `system.activationScripts` of a module")),
     NixOSDifference(
       key: "repositories", reason: "it has no apt",
       outcome: .refused(instead: "add a flake to the fleet's `inputs`, and name its package with `nix`")),

@@ -97,7 +97,8 @@ public final class BuiltOutputs: Sendable {
       }
       for (place, file) in node.services[index].downloads.enumerated() where !node.target.isNixOS {
         do throws(Diagnostic) {
-          let found = try output(of: self.place(file.step, "\(name).\(file.name.value)", node.target), &report)
+          let found = try output(
+            of: self.place(file.step, "\(name).\(file.name.value)", node.target), &report)
           let origin = file.step.output.origin
           node.services[index].downloads[place].content = found.files.first?.makePayload(
             startingWith: [], origin: origin, digestOrigin: origin)
@@ -151,7 +152,9 @@ public final class BuiltOutputs: Sendable {
       16)
     let kind = step.image == nil ? "\(system)-\(version)" : "image"
     // A download is the same for all nodes.
-    let name = step.download == nil ? "\(kind)-\(architecture)-\(identity)" : "download-\(step.version.description.prefix(16))"
+    let name =
+      step.download == nil
+      ? "\(kind)-\(architecture)-\(identity)" : "download-\(step.version.description.prefix(16))"
     return PlacedStep(
       step: step, title: title, kind: "\(system) \(version), \(architecture)",
       architecture: target.architecture.value,
@@ -291,5 +294,7 @@ public final class BuiltOutputs: Sendable {
 
 extension BuildStep {
   /// What to do about an output that is of no use.
-  fileprivate var remedy: String { download == nil ? "correct the build step" : "correct `url` or `executable`" }
+  fileprivate var remedy: String {
+    download == nil ? "correct the build step" : "correct `url` or `executable`"
+  }
 }

@@ -40,6 +40,7 @@ struct SystemSettings {
   /// Applies the settings of sshd, the kernel and apt. `units` are the system's units whose files have changed.
   func apply(reloading units: [String]) throws(InstallerError) {
     guard context.isRunningSystem else { return }
+    if let new, !isRollback { try LoginChange(context: context, old: old, new: new).run() }
     if units.contains(HostChanges.sshUnit) { try context.serviceManager.reloadSSH() }
     do throws(InstallerError) {
       try saveAndRestoreKernelValues()

@@ -26,7 +26,8 @@ final class BaselineChecks: NodeCheck {
   private func checkTimeZone(at path: String) throws(InstallerError) {
     if let file = try tree.resolved(path), try tree.status(file)?.kind == .file { return }
     addFinding(
-      .command, "the node has no time zone /\(path)", help: "choose one that `timedatectl list-timezones` prints")
+      .command, "the node has no time zone /\(path)",
+      help: "choose one that `timedatectl list-timezones` prints")
   }
 
   // MARK: People
@@ -36,7 +37,9 @@ final class BaselineChecks: NodeCheck {
     let renaming = "give the person another name"
     guard let userID = accounts.owner(named: name)?.user else {
       if let wanted = person.userID, let owner = accounts.name(ofUser: UInt32(clamping: wanted)) {
-        refuse(name, "cannot get the uid \(wanted), which \(owner) has", help: "choose another `uid`, or remove it")
+        refuse(
+          name, "cannot get the uid \(wanted), which \(owner) has", help: "choose another `uid`, or remove it"
+        )
       }
       return
     }
@@ -45,7 +48,8 @@ final class BaselineChecks: NodeCheck {
       return refuse(name, "is a system account", help: renaming)
     }
     if let wanted = person.userID, wanted != Int(userID) {
-      refuse(name, "has the uid \(userID), and not \(wanted)", help: "remove `uid`, or write the account's number")
+      refuse(
+        name, "has the uid \(userID), and not \(wanted)", help: "remove `uid`, or write the account's number")
     }
     let isKnown = active?.manifest.baseline.people.contains { $0.name == name } ?? false
     if context.isRunningSystem, !isKnown, !person.isAdmin { checkSudo(of: name) }
@@ -57,15 +61,19 @@ final class BaselineChecks: NodeCheck {
       ["env", "LC_ALL=C", "sudo", "--list", "--other-user", name], input: [], outputLimit: 1 << 16,
       milliseconds: 30_000)
     let isMissing = result.status == 127
-    guard !isMissing, !ByteMatcher.contains(result.output, subsequence: Array("is not allowed to run".utf8)) else {
+    guard !isMissing, !ByteMatcher.contains(result.output, subsequence: Array("is not allowed to run".utf8))
+    else {
       return
     }
     guard result.status == 0 else {
-      return refuse(name, "may have sudo, which does not answer", help: "run `sudo -l -U \(name)` on the node")
+      return refuse(
+        name, "may have sudo, which does not answer", help: "run `sudo -l -U \(name)` on the node")
     }
     refuse(
       name, "already has sudo",
-      help: "move the person to `access.admins`, or take sudo away first; a former admin needs a release without either entry")
+      help:
+        "move the person to `access.admins`, or take sudo away first; a former admin needs a release without either entry"
+    )
   }
 
   private func refuse(_ name: String, _ reason: String, help: String) {
@@ -96,7 +104,8 @@ final class BaselineChecks: NodeCheck {
       if isMeant || context.findPackageManager()?.findPristineFiles(among: [path]).isEmpty == false { return }
     }
     addFinding(
-      .foreignFile, "\(kind == .directory ? "a directory" : "a file") that does not come from a bundle is in the way",
+      .foreignFile,
+      "\(kind == .directory ? "a directory" : "a file") that does not come from a bundle is in the way",
       subject: path, help: "remove it, or use --skip ND040 to hide it until the entry goes")
   }
 }

@@ -68,7 +68,8 @@ struct DeclaredDirectories {
       try tree.makeDirectories(path)
       let owner = try accounts.requireOwner(named: directory.owner ?? "root", of: path)
       // What an earlier release has set and this one does not name stays, as on any directory that exists.
-      return try setRights(current == nil ? Self.merging(wanted, over: [owner.user, owner.group, 0o755]) : wanted, of: path)
+      return try setRights(
+        current == nil ? Self.merging(wanted, over: [owner.user, owner.group, 0o755]) : wanted, of: path)
     }
     let recorded = originalRights(of: path)
     let original = Self.merging(recorded, over: current)
@@ -95,7 +96,8 @@ struct DeclaredDirectories {
     let next = Self.merging(wanted, over: current)
     guard next != current, let owner = next[0], let group = next[1], let mode = next[2] else { return }
     try tree.inFolder(path) { descriptor throws(InstallerError) in
-      let result = min(tree.calls.changeOwner(descriptor, owner, group), tree.calls.changeMode(descriptor, mode))
+      let result = min(
+        tree.calls.changeOwner(descriptor, owner, group), tree.calls.changeMode(descriptor, mode))
       guard result >= 0 else { throw tree.failure("set the rights of", path, NodeErrno(-result)) }
     }
   }
@@ -128,7 +130,8 @@ struct DeclaredDirectories {
   private static func rights(
     of directory: BundleManifest.DeclaredDirectory, accounts: Accounts
   ) throws(InstallerError) -> Rights {
-    let ids = try accounts.requireOwner(named: directory.owner ?? "root", group: directory.group, of: directory.path)
+    let ids = try accounts.requireOwner(
+      named: directory.owner ?? "root", group: directory.group, of: directory.path)
     return [
       directory.owner == nil ? nil : ids.user, directory.group == nil ? nil : ids.group,
       directory.mode.map { UInt32($0) },

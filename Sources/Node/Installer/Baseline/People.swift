@@ -19,10 +19,14 @@ struct People {
       // A group that only happens to have this name may grant rights.
       let groupOption = accounts.groupID(named: person.name) == nil ? "--user-group" : "--no-user-group"
       // Unlike a locked password, `*` lets sshd accept keys with any of its settings.
-      let options = [groupOption, "--create-home", "--key", "HOME_MODE=0700", "--shell", "/bin/bash", "--password", "*"]
-      try run("/usr/sbin/useradd", options + (person.userID.map { ["--uid", String($0)] } ?? []), on: person.name)
+      let options = [
+        groupOption, "--create-home", "--key", "HOME_MODE=0700", "--shell", "/bin/bash", "--password", "*",
+      ]
+      try run(
+        "/usr/sbin/useradd", options + (person.userID.map { ["--uid", String($0)] } ?? []), on: person.name)
     }
-    for group in Set(people.flatMap { $0.groups }).sorted() where try Accounts(tree).groupID(named: group) == nil {
+    for group in Set(people.flatMap { $0.groups }).sorted()
+    where try Accounts(tree).groupID(named: group) == nil {
       try run("/usr/sbin/groupadd", ["--system"], on: group)
     }
   }

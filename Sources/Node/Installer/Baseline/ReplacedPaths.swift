@@ -36,7 +36,9 @@ struct ReplacedPaths {
   }
 
   /// Returns the paths at which the node does not have what a release asks for.
-  static func findDifferences(in tree: NodeTree, from release: InstalledRelease) throws(InstallerError) -> [String] {
+  static func findDifferences(in tree: NodeTree, from release: InstalledRelease) throws(InstallerError)
+    -> [String]
+  {
     let baseline = release.manifest.baseline
     var paths: [String] = []
     for path in baseline.replacedPaths {
@@ -55,13 +57,17 @@ struct ReplacedPaths {
     }
   }
 
-  private static func isAsWanted(_ path: String, target: String?, in tree: NodeTree) throws(InstallerError) -> Bool {
+  private static func isAsWanted(_ path: String, target: String?, in tree: NodeTree) throws(InstallerError)
+    -> Bool
+  {
     guard try tree.find(path) != nil else { return target == nil }
     guard let target else { return false }
     return try tree.link(path) == target
   }
 
-  private static func backupPath(for path: String) -> String { NodePaths.hiddenSibling(of: path, kind: "original") }
+  private static func backupPath(for path: String) -> String {
+    NodePaths.hiddenSibling(of: path, kind: "original")
+  }
 
   /// Brings back what the host had at a path. A file that has appeared there since stays, as it may have newer data.
   private func restore(_ path: String) throws(InstallerError) {

@@ -82,20 +82,24 @@ final class LiveChecks: NodeCheck {
     for listener in try UndeclaredListeners(tree: tree, manifest: manifest).find(exceptUnits: endingUnits) {
       let port = "\(listener.transport) port \(listener.port)"
       addFinding(
-        .cutOffListener, "the firewall would cut off \(listener.unit ?? "the kernel"), which listens on \(port)",
+        .cutOffListener,
+        "the firewall would cut off \(listener.unit ?? "the kernel"), which listens on \(port)",
         help: help(forKeeping: listener))
     }
   }
 
   /// Returns the lines of a profile that open a listener's port, or give it up.
   private func help(forKeeping listener: InstallerStatus.Listener) -> String {
-    if ["ssh.service", "ssh.socket"].contains(listener.unit) { return "set `access: {port: \(listener.port)}`" }
+    if ["ssh.service", "ssh.socket"].contains(listener.unit) {
+      return "set `access: {port: \(listener.port)}`"
+    }
     let isInRelease = manifest.units.contains { $0.startedNames.contains(listener.unit ?? "") }
     let isSystemUnit = listener.unit.map { !$0.hasSuffix(".scope") } ?? false
     let place =
       isInRelease
       ? "its service"
-      : isSystemUnit ? "a service with `existing-unit: \(listener.unit ?? "")`" : "the service that it belongs to"
+      : isSystemUnit
+        ? "a service with `existing-unit: \(listener.unit ?? "")`" : "the service that it belongs to"
     let entry = "port-\(listener.port): {\(listener.transport): \(listener.port), from: [clients]}"
     return "to keep it open, add `\(entry)` to the `ports` of \(place); with `from: [local]`, you give it up"
   }

@@ -61,7 +61,8 @@ struct Removal {
     try obsoleteFiles.discard()
     try HostsFile(tree: tree).update(for: nil)
     try ReplacedPaths.update(in: tree, for: nil)
-    try SystemSettings(context: context, old: release, new: nil, isRollback: true).updateGroupsAndDirectories()
+    try SystemSettings(context: context, old: release, new: nil, isRollback: true)
+      .updateGroupsAndDirectories()
     try removeTemporaryRenderedFiles()
     context.findPackageManager()?.markPackagesAsAutomatic(notUsedBy: [])
     let retiredUnits = try removeRetirementConditions()
@@ -218,11 +219,25 @@ struct Removal {
     !["inactive", "failed"].contains(manager.state(of: unit))
   }
 
+  /// Returns the sockets, paths and timers that start a unit.
+  private func findTriggers(of unit: String) -> [String] {
+    let result = tree.calls.run(
+      ["systemctl", "show", "--value", "--property=TriggeredBy", "--", unit], input: [], outputLimit: 4096,
+      milliseconds: 30_000)
+    return String(decoding: result.output.dropLast(), as: UTF8.self).fields(separatedBy: ASCII.space)
+  }
+
   /// Stops the named units, except the host's own, and throws if one keeps running.
   private func stopUnits(among names: [String]) throws(InstallerError) {
     let running = findUnitsToStop().filter { names.contains($0) && isRunning($0) }
     guard !running.isEmpty else { return }
     manager.stopRemovedUnits(running, extraSeconds: release.units.stopSeconds)
+    // A socket starts its unit again at once, as that of rsyslog does.
+    let restarted = running.filter(isRunning)
+    if !restarted.isEmpty {
+      manager.stopRemovedUnits(
+        restarted.flatMap(findTriggers) + restarted, extraSeconds: release.units.stopSeconds)
+    }
     if let unit = running.first(where: isRunning) {
       throw InstallerError(
         .manager, "\(unit) does not stop", help: "run `systemctl status \(unit)` on the node to see why")

@@ -24,7 +24,9 @@ struct Accounts {
       }
       users[name] = (userID, groupID)
       homeDirectories[name] = fields[5]
-      if fields[4] == name, fields[5] == "/home/" + name, fields[6] == "/bin/bash" { adminAccounts.append(name) }
+      if fields[4] == name, fields[5] == "/home/" + name, fields[6] == "/bin/bash" {
+        adminAccounts.append(name)
+      }
     }
     for fields in Self.parseEntries(in: group) where fields.count == 4 {
       let members = fields[3]

@@ -42,7 +42,7 @@ enum AuthorizedKeys {
   }
 
   /// Comments out the lines of one file that contain a key. Throws if that would mean writing through a link.
-  private static func revokeKey(
+  static func revokeKey(
     _ key: String, inFileAt path: String, in tree: NodeTree
   ) throws(InstallerError) {
     guard let resolvedPath = try tree.resolved(path),

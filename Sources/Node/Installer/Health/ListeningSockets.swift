@@ -80,7 +80,8 @@ enum ListeningSockets {
   ///
   /// If any socket matches, this reads the file descriptors of every process.
   static func find(
-    in tree: NodeTree, includingLoopback: Bool = true, where isIncluded: (_ transport: String, _ port: Int) -> Bool
+    in tree: NodeTree, includingLoopback: Bool = true,
+    where isIncluded: (_ transport: String, _ port: Int) -> Bool
   ) throws(InstallerError) -> [Socket] {
     guard let processID = try tree.link("proc/self") else { return [] }
     let directory = "proc/\(processID)/net"
@@ -92,7 +93,8 @@ enum ListeningSockets {
           Socket(
             transport: transport, port: listener.port, isLoopback: isLoopback(listener.address),
             isWildcard: listener.address.allSatisfy { $0 == 0 },
-            ipv4Address: listener.address.count == 1 ? listener.address[0] : nil, linkTarget: "socket:[\(listener.inode)]"))
+            ipv4Address: listener.address.count == 1 ? listener.address[0] : nil,
+            linkTarget: "socket:[\(listener.inode)]"))
       }
     }
     guard !sockets.isEmpty else { return [] }

@@ -22,7 +22,8 @@ struct UndeclaredListeners {
     }
     var listeners: [InstallerStatus.Listener] = []
     for socket in sockets where !Self.belongsToClient(socket) {
-      guard try !isOnLocalBridge(socket), try socket.findOwningUnit(among: exemptUnits, in: tree) == nil else {
+      guard try !isOnLocalBridge(socket), try socket.findOwningUnit(among: exemptUnits, in: tree) == nil
+      else {
         continue
       }
       let listener = InstallerStatus.Listener(
@@ -41,7 +42,8 @@ struct UndeclaredListeners {
 
   /// Returns whether a socket is bound to the address of a bridge for containers or guests (proc(5), net/route).
   private func isOnLocalBridge(_ socket: ListeningSockets.Socket) throws(InstallerError) -> Bool {
-    guard !socket.isWildcard, let address = socket.ipv4Address, let processID = try tree.link("proc/self") else {
+    guard !socket.isWildcard, let address = socket.ipv4Address, let processID = try tree.link("proc/self")
+    else {
       return false
     }
     return (try tree.readLines(in: "proc/\(processID)/net/route") ?? []).contains { line in

@@ -54,14 +54,17 @@ struct InstallPlanner {
       let oldDigest = oldDigests.removeValue(forKey: path)
       if oldDigest == nil {
         plan.added.append(path)
-      } else if oldDigest != file.digest || rewrittenPaths.contains(path) || rewrittenPaths.contains(file.path) {
+      } else if oldDigest != file.digest || rewrittenPaths.contains(path)
+        || rewrittenPaths.contains(file.path)
+      {
         plan.changed.append(path)
       }
     }
     // An entry that makes a path absent removes a file, and the file returns when the entry goes.
     let absent = bundle.manifest.baseline.absentPaths
     let formerlyAbsent = active?.manifest.baseline.absentPaths ?? []
-    plan.removed = (oldDigests.keys.filter { !formerlyAbsent.contains($0) } + plan.added.filter(absent.contains)).sorted()
+    plan.removed =
+      (oldDigests.keys.filter { !formerlyAbsent.contains($0) } + plan.added.filter(absent.contains)).sorted()
     plan.added = plan.added.filter { !absent.contains($0) } + formerlyAbsent.filter { oldDigests[$0] != nil }
     plan.bytes = bundle.manifest.files.reduce(0) { $0 + ($1.tree?.bytes ?? $1.size) }
   }

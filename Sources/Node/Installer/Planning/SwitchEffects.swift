@@ -19,7 +19,9 @@ struct SwitchEffects {
     plan.stayingPackages = (old?.manifest.host.packages ?? []).filter { !new.host.packages.contains($0) }
     KernelSettings(tree: tree).describeChanges(
       from: old?.manifest.kernelSettings ?? [], to: new.kernelSettings, in: &plan)
-    plan.commands = new.dueFileCommands(after: old?.manifest, hasNewSecrets: false).map { $0.joined(separator: " ") }
+    plan.commands = new.dueFileCommands(after: old?.manifest, hasNewSecrets: false).map {
+      $0.joined(separator: " ")
+    }
     let oldGrants = old?.manifest.grants ?? Grants([])
     plan.granted = new.grants.gains(over: oldGrants)
     plan.revoked = oldGrants.gains(over: new.grants)

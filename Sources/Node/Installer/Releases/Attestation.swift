@@ -108,7 +108,9 @@ struct Attestation {
         at: storedPath, in: tree, digest: file.digest, mode: UInt32(file.mode),
         owner: accounts.owner(named: file.owner)?.user)
       differences += reasons.map { Difference(path: storedPath, reason: $0) }
-      if reasons.isEmpty, let group = file.group, try tree.status(storedPath)?.group != accounts.groupID(named: group) {
+      if reasons.isEmpty, let group = file.group,
+        try tree.status(storedPath)?.group != accounts.groupID(named: group)
+      {
         differences.append(Difference(path: storedPath, reason: "group differs from the signed release"))
       }
     }
@@ -119,9 +121,11 @@ struct Attestation {
   private func findBaselineDifferences(accounts: Accounts) throws(InstallerError) -> [Difference] {
     let replaced = try ReplacedPaths.findDifferences(in: tree, from: release).map { path in
       let isLink = release.manifest.baseline.links[path] != nil
-      return Difference(path: path, reason: isLink ? "not the link that the release has" : "exists, but should be absent")
+      return Difference(
+        path: path, reason: isLink ? "not the link that the release has" : "exists, but should be absent")
     }
-    let directories = try DeclaredDirectories.findDifferences(in: tree, from: release, accounts: accounts).map {
+    let directories = try DeclaredDirectories.findDifferences(in: tree, from: release, accounts: accounts).map
+    {
       Difference(path: $0, reason: "not a directory with the owner, group and mode that the release has")
     }
     return replaced + directories

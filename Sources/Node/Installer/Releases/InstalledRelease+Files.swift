@@ -84,9 +84,12 @@ extension BundleManifest {
     let ownPaths = files.map { $0.path } + secrets.map { $0.path }
     // A top-level directory, such as /etc, belongs to no program.
     let codeDirectories = Set(
-      files.map { $0.tree == nil ? NodePaths.parent(of: $0.path) : $0.path }.filter { $0.utf8.contains(ASCII.slash) })
+      files.map { $0.tree == nil ? NodePaths.parent(of: $0.path) : $0.path }.filter {
+        $0.utf8.contains(ASCII.slash)
+      })
     let ownDirectories = Set(ownPaths.flatMap(NodePaths.ancestors))
-    let paths = Set(candidates.filter { codeDirectories.containsAncestor(of: $0) && !ownDirectories.contains($0) })
+    let paths = Set(
+      candidates.filter { codeDirectories.containsAncestor(of: $0) && !ownDirectories.contains($0) })
     return paths.filter { !paths.containsAncestor(of: $0) }.sorted()
   }
 

@@ -18,7 +18,9 @@ struct ReleaseWriter {
     let destination: String
 
     /// Whether it has to wait for the release's accounts, because its owner may be one of them.
-    var needsAccounts: Bool { (file.owner != "root" || file.group != nil) && !ReleaseWriter.declaresAccounts(file) }
+    var needsAccounts: Bool {
+      (file.owner != "root" || file.group != nil) && !ReleaseWriter.declaresAccounts(file)
+    }
   }
 
   /// The size above which equal files share a hard link.

@@ -10,7 +10,8 @@ struct CreatedDirectories {
   /// Call it before the release is staged, because a `ReleaseView` creates them too.
   func recordMissingDirectories(for release: InstalledRelease) throws(InstallerError) {
     let recorded = Set(try tree.readLines(in: NodePaths.createdDirectories) ?? [])
-    let needed = Set((release.paths + release.manifest.baseline.paths).flatMap { NodePaths.ancestors(of: $0) })
+    let needed = Set(
+      (release.paths + release.manifest.baseline.paths).flatMap { NodePaths.ancestors(of: $0) })
     var updated = recorded
     for directory in needed.subtracting(recorded) where try tree.find(directory)?.kind != .directory {
       updated.insert(directory)

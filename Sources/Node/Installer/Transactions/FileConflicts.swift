@@ -49,7 +49,8 @@ struct FileConflicts {
     let oldPaths = old?.paths ?? []
     let newPaths = new.paths
     var returned: [String] = []
-    for path in try SetAsideFiles(tree).hostFilePaths where !oldPaths.contains(path) && !replacedPaths.contains(path) {
+    for path in try SetAsideFiles(tree).hostFilePaths
+    where !oldPaths.contains(path) && !replacedPaths.contains(path) {
       let isInTheWay = newPaths.contains(path) || (new.owns(dropIn: path) && old?.owns(dropIn: path) != true)
       if isInTheWay, try tree.find(path) != nil { returned.append(path) }
     }
@@ -82,7 +83,9 @@ struct FileConflicts {
     }
     var occupied: [String] = []
     for path in new.linkedFiles + newRendered
-    where oldLinks[path] == nil && !oldRendered.contains(path) && hiddenNames[path] == nil && !replacedPaths.contains(path) {
+    where oldLinks[path] == nil && !oldRendered.contains(path) && hiddenNames[path] == nil
+      && !replacedPaths.contains(path)
+    {
       if try tree.find(path) != nil { occupied.append(path) }
     }
     let pristinePaths = context.findPackageManager()?.findPristineFiles(among: occupied) ?? []

@@ -68,7 +68,8 @@ final class ReleaseSwitch {
     try commit(isRollback: isRollback)
     if !managesUnits {
       try RenderedFiles(tree: tree, release: new).render(new.manifest.host.madeFiles, isFinal: true)
-      try SystemSettings(context: context, old: old, new: new, isRollback: isRollback).updateGroupsAndDirectories()
+      try SystemSettings(context: context, old: old, new: new, isRollback: isRollback)
+        .updateGroupsAndDirectories()
       try FileCommands(context: context, old: old, new: new).run(isRollback: isRollback)
     }
   }

@@ -26,7 +26,8 @@ struct TreeLinks {
       dataDirectories + manifest.baseline.directories.map { $0.path }
       + writableWorkingDirectories(of: manifest, readFile: readFile)
     let hostPaths =
-      writableDirectories + manifest.host.madeFiles + manifest.baseline.replacedPaths + manifest.secrets.map { $0.path }
+      writableDirectories + manifest.host.madeFiles + manifest.baseline.replacedPaths
+      + manifest.secrets.map { $0.path }
     let links = TreeLinks(
       tree: tree, replacedDirectories: ReplacedDirectories(tree, of: active),
       requiredDirectories: Set(writableDirectories + hostPaths.flatMap(NodePaths.ancestors)))

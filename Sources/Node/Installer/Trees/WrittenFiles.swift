@@ -76,7 +76,8 @@ struct WrittenFiles {
     }
     let ownPaths = release.manifest.files.map { $0.path } + release.manifest.secrets.map { $0.path }
     let linkedPaths = release.manifest.hostPathsBesideCode
-    for path in ownPaths + linkedPaths + release.generatedFiles.keys.sorted() where manifestEntry.encloses(path) {
+    for path in ownPaths + linkedPaths + release.generatedFiles.keys.sorted()
+    where manifestEntry.encloses(path) {
       let relativePath = String(decoding: Array(path.utf8.dropFirst(root.utf8.count + 1)), as: UTF8.self)
       try unexpected.markExpected(path: relativePath)
     }

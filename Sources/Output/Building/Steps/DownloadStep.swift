@@ -23,7 +23,8 @@ struct DownloadStep {
   func run() throws(CommandFailure) -> Report {
     tell("downloading \(download.fileName) for \(placed.title)")
     let arguments = [
-      download.url.value, download.digest.value.description, placed.candidate, download.isArchive ? "unpack" : "keep",
+      download.url.value, download.digest.value.description, placed.candidate,
+      download.isArchive ? "unpack" : "keep",
       download.keptDirectory, "\(Self.sizeLimit)", "\(TreeList.fileLimit)",
     ]
     let result: HostProgram.Result
@@ -43,7 +44,8 @@ struct DownloadStep {
         "\(subject) has the digest \(cause), and not that of `sha256`", at: download.digest.span,
         help: "correct `url`; if its makers publish this digest, set `sha256` to it")
     case .archive:
-      return refusal("\(subject) cannot be unpacked: \(cause)", at: download.url.span, help: "choose another download")
+      return refusal(
+        "\(subject) cannot be unpacked: \(cause)", at: download.url.span, help: "choose another download")
     case .missingProgram:
       throw CommandFailure(
         status: .environment, message: "\(subject) needs \(cause), which is not installed",

@@ -33,8 +33,15 @@ struct ServiceSettings {
     for (module, outline) in zip(services.modules, services.outlines) {
       let files = [OutputFile.serviceModule(module.name), OutputFile.serviceList]
       for name in settingNames(in: module) { filesBySetting[name] = files }
+      let paths = pathsWithoutText(in: module)
       for option in outline?.options ?? [] {
-        if let (group, unit) = unitGroup(of: option.path, in: module) {
+        if option.path.count > 2, option.path.starts(with: ["environment", "etc"]),
+          let path = paths[option.path[2]]
+        {
+          options.add(
+            option, toGroup: path.read, meaning: ChangeMeaning(.content, "changes \(path.shown)"),
+            files: files)
+        } else if let (group, unit) = unitGroup(of: option.path, in: module) {
           options.add(option, toGroup: group, files: files)
           groupsByUnit[unit, default: []].insert(group)
         } else if !Self.isDescribedElsewhere(option.path) {
@@ -62,6 +69,15 @@ struct ServiceSettings {
   private func settingNames(in module: ServiceModule) -> [String] {
     module.units.map { "/" + ReleaseChange.unitFolder + $0.name }
       + (module.service.map(services.all.files) ?? []).map(\.path.value.description)
+  }
+
+  /// Returns the paths of a module's downloads and links by their names in /etc, each with the path that units read.
+  private func pathsWithoutText(in module: ServiceModule) -> [String: (shown: TargetPath, read: String)] {
+    guard let service = module.service else { return [:] }
+    let paths =
+      service.downloads.map { ($0.path.value, $0.path.value) }
+      + service.pathEntries.map { ($0.path.value, $0.pathInRelease) }
+    return Dictionary(paths.map { ($0.nameInEtc, ($0, $1.description)) }) { first, _ in first }
   }
 
   /// Returns the group of an option that only restarts a unit, together with that unit file.

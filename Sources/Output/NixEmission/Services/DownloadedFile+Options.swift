@@ -39,6 +39,7 @@ extension DownloadedFile {
     variables.add("libarchive", to: .reference("pkgs", "libarchive"), origin)
     variables.add("excluded", to: .literal(step.excluded.joined(separator: "\n")), origin)
     return .apply(
-      .reference("pkgs", "runCommand"), [.literal(name.value.description), .set(variables), .literal(Self.unpacking)])
+      .reference("pkgs", "runCommand"),
+      [.literal(name.value.description), .set(variables), .literal(Self.unpacking)])
   }
 }

@@ -48,7 +48,8 @@ struct NodeServices {
       for (path, mode, owner) in own where declared.insert(path.value).inserted {
         files[path.value] = contents[path.value].map { content in
           let group = service.files.first { $0.path.value == path.value }?.group
-          return File(path: path, mode: mode, owner: owner, group: group, service: service.name.value, content: content)
+          return File(
+            path: path, mode: mode, owner: owner, group: group, service: service.name.value, content: content)
         }
       }
     }
@@ -69,26 +70,31 @@ struct NodeServices {
       service.programs.filter { words.contains(.program($0.name.value)) }.compactMap(\.nix?.value))
     let reloaded = service.reloadedPaths ?? []
     // The package of a download is unknown until it is fetched, which `review` never does.
-    let digests = service.programs.compactMap(\.build?.download?.digest).filter { _ in !reloading }.map { digest in
+    let digests = service.programs.compactMap(\.build?.download?.digest).filter { _ in !reloading }.map {
+      digest in
       digest.map { NixExpression.literal($0.description) }
     }
-    return digests + inputs[service].filter { reloaded.contains($0) == reloading }.flatMap {
-      path -> [Sourced<NixExpression>] in
-      if let package = programs.package(at: path) {
-        return packages.insert(package.attribute).inserted ? [package.expression] : []
+    return digests
+      + inputs[service].filter { reloaded.contains($0) == reloading }.flatMap {
+        path -> [Sourced<NixExpression>] in
+        if let package = programs.package(at: path) {
+          return packages.insert(package.attribute).inserted ? [package.expression] : []
+        }
+        if let file = service.downloads.first(where: { $0.path.value == path }) {
+          return [
+            Sourced(.reference("config", "environment", "etc", path.nameInEtc, "source"), file.path.origin)
+          ]
+        }
+        if let entry = service.pathEntries.first(where: { $0.pathInRelease == path }) {
+          return [Sourced(.literal("\(entry.path.value) is \(entry.summary)"), entry.path.origin)]
+        }
+        guard let file = files[path] else { return [] }
+        let source = NixExpression.reference("config", "environment", "etc", file.nameInEtc, "source")
+        let group = file.group.map { ":\($0.value)" } ?? ""
+        let rights =
+          file.isLink ? [] : [NixExpression.literal("\(file.mode.value) \(file.owner.value)\(group)")]
+        return ([source] + rights).map { Sourced($0, file.path.origin) }
       }
-      if let file = service.downloads.first(where: { $0.path.value == path }) {
-        return [Sourced(.reference("config", "environment", "etc", path.nameInEtc, "source"), file.path.origin)]
-      }
-      if let entry = service.pathEntries.first(where: { $0.pathInRelease == path }) {
-        return [Sourced(.literal("\(entry.path.value) is \(entry.summary)"), entry.path.origin)]
-      }
-      guard let file = files[path] else { return [] }
-      let source = NixExpression.reference("config", "environment", "etc", file.nameInEtc, "source")
-      let group = file.group.map { ":\($0.value)" } ?? ""
-      let rights = file.isLink ? [] : [NixExpression.literal("\(file.mode.value) \(file.owner.value)\(group)")]
-      return ([source] + rights).map { Sourced($0, file.path.origin) }
-    }
   }
 
   /// The on-node executable and the cluster's file, as the options of first-boot-automation.nix.

@@ -8,7 +8,10 @@ extension PathEntry {
     switch kind {
     case .directory(let rights):
       var set = NixSet()
-      let values = [("mode", rights.mode?.description), ("user", rights.owner?.description), ("group", rights.group?.description)]
+      let values = [
+        ("mode", rights.mode?.description), ("user", rights.owner?.description),
+        ("group", rights.group?.description),
+      ]
       for case (let key, let value?) in values { set.add(key, to: .literal(value), path.origin) }
       // If another file also creates the directory, systemd-tmpfiles ignores `d`, but still applies `z`.
       for type in set.isEmpty ? ["d"] : ["d", "z"] {
@@ -16,7 +19,8 @@ extension PathEntry {
       }
     case .link(let target):
       module.add(
-        ["environment", "etc", path.value.nameInEtc, "source"], to: .literal(absolutePath(of: target)), path.origin,
+        ["environment", "etc", path.value.nameInEtc, "source"], to: .literal(absolutePath(of: target)),
+        path.origin,
         startsGroup: true)
       path.addLinkToEtc(to: &module)
     case .absent: break

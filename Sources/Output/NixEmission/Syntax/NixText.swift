@@ -10,7 +10,9 @@ enum NixText {
   /// Whether it may stand as an attribute or variable without quotes.
   static func isIdentifier(_ text: String) -> Bool {
     guard let first = text.utf8.first, isInitial(first) else { return false }
-    let hasOtherByte = text.utf8.contains { !isInitial($0) && !(48...57).contains($0) && $0 != 45 && $0 != 39 }
+    let hasOtherByte = text.utf8.contains {
+      !isInitial($0) && !(48...57).contains($0) && $0 != 45 && $0 != 39
+    }
     return !hasOtherByte && (text.utf8.count > 7 || !keywords.contains(text))
   }
 

@@ -30,7 +30,8 @@ struct FileSettings {
     unitNames = Set(units.map(\.name))
     maskedUnits = Set(node.services.flatMap(\.replacedUnits).map(\.value))
     readPaths = Set(units.flatMap(\.reads))
-    pathEntries = Dictionary(uniqueKeysWithValues: node.pathEntries.map { ($0.pathInRelease.description, $0) })
+    pathEntries = Dictionary(
+      uniqueKeysWithValues: node.pathEntries.map { ($0.pathInRelease.description, $0) })
     purposes = NodeUnits.purposes(ofUnitsOn: node)
     systemFiles = Dictionary(SystemFiles(node: node).files(&report).map { ($0.path, $0) }) { first, _ in first
     }
@@ -61,7 +62,11 @@ struct FileSettings {
   private var programs: [Setting] {
     var report = Report()
     let files = BundleContents.programs(of: node, report: &report).map {
-      ($0.path, "\($0.mode) \($0.digest)" + ($0.owner == .root && $0.group == nil ? "" : " \($0.owner):\($0.group ?? $0.owner)"))
+      (
+        $0.path,
+        "\($0.mode) \($0.digest)"
+          + ($0.owner == .root && $0.group == nil ? "" : " \($0.owner):\($0.group ?? $0.owner)")
+      )
     }
     let trees = ShippedTrees(node).all.map { tree in
       (tree.path, tree.members.map { "\($0.path) \($0.directory.digest)" }.joined(separator: " "))

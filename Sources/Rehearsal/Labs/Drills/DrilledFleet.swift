@@ -181,7 +181,8 @@ extension DrilledFleet {
       let command = [node.firstBoot.executable.value.description, "status", "--json"]
       let output = await console(of: node.name.value, command)?.output ?? []
       let status = (try? JSONReader.parse(output)).flatMap(InstallerStatus.init)
-      let texts = status?.undeclaredListeners.map(\.text) ?? ["unknown ports, as its installer does not answer"]
+      let texts =
+        status?.undeclaredListeners.map(\.text) ?? ["unknown ports, as its installer does not answer"]
       ports += texts.map { "\(node.name.value): \($0)" }
     }
     return ports

@@ -25,7 +25,9 @@ struct NixOSSystem: NodeSystem {
   }
 
   /// Returns the keys of root and of the administrators, which the node's NixOS configuration has.
-  func grantedKeys(of node: Node) -> [Sourced<String>] { node.access.allKeys + node.access.users.flatMap(\.keys) }
+  func grantedKeys(of node: Node) -> [Sourced<String>] {
+    node.access.allKeys + node.access.users.flatMap(\.keys)
+  }
 
   /// Returns the arguments that make run-task.sh set up directories, links and the PATH for a task.
   ///

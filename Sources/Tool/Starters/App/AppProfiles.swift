@@ -61,7 +61,10 @@ struct AppProfiles {
       "target: " + host.system.text,
     ]
     if !host.isIdle {
-      lines += ["# This server runs other things. Declare their ports, and remove this line to close all others.", "firewall: true"]
+      lines += [
+        "# This server runs other things. Declare their ports, and remove this line to close all others.",
+        "firewall: true",
+      ]
     }
     // Machines behind different routers may have the same address.
     if let address = host.address, hosts.count(where: { $0.address == address }) == 1 {

@@ -92,7 +92,8 @@ struct LintCoverage {
     leftOut.filter { $0.reason == .unreadable }.compactMap { file in
       guard file.path.pieces(at: "/").last.flatMap(MountTable.init(fileName:)) != nil else { return nil }
       return Diagnostic(
-        LintRunRules.nothingRead, "\(file.path) cannot be read as text, so its mounts were not checked", at: nil,
+        LintRunRules.nothingRead, "\(file.path) cannot be read as text, so its mounts were not checked",
+        at: nil,
         help: "save it as UTF-8, or run lint as a user who may read it")
     }
   }

@@ -7,7 +7,8 @@ enum ContainerShape {
   /// The keys that work beside `container`.
   private static let allowedKeys: KeySelection = .init(keys: [
     ServiceKeys.service, ServiceKeys.container, ServiceKeys.description, ServiceKeys.documentation,
-    ServiceKeys.unitName, ServiceKeys.parameters, ServiceKeys.packages, ServiceKeys.repositories, ServiceKeys.replaces,
+    ServiceKeys.unitName, ServiceKeys.parameters, ServiceKeys.packages, ServiceKeys.repositories,
+    ServiceKeys.replaces,
     ServiceKeys.replacesPackages, ServiceKeys.command, ServiceKeys.requires, ServiceKeys.wants,
     ServiceKeys.after, ServiceKeys.state, ServiceKeys.writes, ServiceKeys.hasData, ServiceKeys.safeToCopy,
     ServiceKeys.mayLose,

@@ -100,6 +100,9 @@ extension ServiceCheck {
       guard let mode = file.explicitValue(of: FileKeys.mode), mode.value.bits & 0o004 == 0,
         PathEntryResolution.kindKey(of: file) == nil
       else { continue }
+      if let path = file[FileKeys.path]?.value, Self.directoriesOfRoot.contains(where: path.hasPrefix) {
+        continue
+      }
       // Only the node knows which groups an account is in.
       if user != nil, file.contains(FileKeys.group), mode.value.bits & 0o040 != 0 { continue }
       let defaultOwner = (isCompletedOnNode(file) ? user : nil) ?? FileKeys.owner.defaultValue.value
@@ -113,6 +116,11 @@ extension ServiceCheck {
           ?? "make the file world-readable, or set the service's `user` to its owner")
     }
   }
+
+  /// The directories whose files a program of the system reads, and ignores if they belong to another user.
+  private static let directoriesOfRoot: [String] = [
+    "/etc/cron.", "/etc/logrotate.d/", "/etc/pam.d/", "/etc/polkit-1/", "/etc/ssh/", "/etc/sudoers.d/",
+  ]
 
   /// Returns whether the node completes a file with kept lines or a secret's value. Such a file belongs to the service's user.
   private func isCompletedOnNode(_ file: YAMLNode) -> Bool {

@@ -17,7 +17,8 @@ extension ServiceDecoder {
     let shippedFileName = shippedPath?.map { String($0.split(separator: "/").last ?? "") }
     let download = Download(of: node)
     let downloadedName = download.flatMap { download in
-      download.isArchive || !Grammar.executable.accepts(download.fileName) ? nil : download.url.map { _ in download.fileName }
+      download.isArchive || !Grammar.executable.accepts(download.fileName)
+        ? nil : download.url.map { _ in download.fileName }
     }
     let executable =
       node[ProgramKeys.executable] ?? shippedFileName ?? downloadedName

@@ -8,7 +8,8 @@ internal import YAMLSources
 enum ServiceShape {
   /// The keys that work beside the `existing-unit` of a NixOS module.
   static let ofModule: KeySelection = .init(keys: [
-    ServiceKeys.service, ServiceKeys.existingUnit, ServiceKeys.isWrapper, ServiceKeys.description, ServiceKeys.parameters,
+    ServiceKeys.service, ServiceKeys.existingUnit, ServiceKeys.isWrapper, ServiceKeys.description,
+    ServiceKeys.parameters,
     ServiceKeys.ports, ServiceKeys.health, ServiceKeys.tasks, ServiceKeys.posture, ServiceKeys.user,
     ServiceKeys.credentials, ServiceKeys.hasData, ServiceKeys.safeToCopy, ServiceKeys.mayLose,
     ServiceKeys.state, ServiceKeys.writes,
@@ -29,7 +30,8 @@ enum ServiceShape {
   /// The keys that work in a service that has no unit.
   private static let withoutUnit: KeySelection = .init(keys: [
     ServiceKeys.service, ServiceKeys.description, ServiceKeys.parameters, ServiceKeys.packages,
-    ServiceKeys.repositories, ServiceKeys.replaces, ServiceKeys.replacesPackages, ServiceKeys.program, ServiceKeys.requires,
+    ServiceKeys.repositories, ServiceKeys.replaces, ServiceKeys.replacesPackages, ServiceKeys.program,
+    ServiceKeys.requires,
     ServiceKeys.state, ServiceKeys.writes, ServiceKeys.hasData, ServiceKeys.mayLose,
     ServiceKeys.workingDirectory,
     ServiceKeys.user, ServiceKeys.credentials, ServiceKeys.environment, ServiceKeys.files,

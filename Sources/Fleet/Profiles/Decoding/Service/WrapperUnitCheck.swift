@@ -7,8 +7,10 @@ enum WrapperUnitCheck {
   static let rule: Rule = Rule(
     "PR202", "existing-unit-is-wrapper", stopsOnlyReleases: true,
     finds: "An `existing-unit` that has no process, and only starts the unit that has one.",
-    why: "The service would count as running after its daemon has failed, its settings would not reach the daemon, and `logs` would be empty.",
-    example: "existing-unit: postgresql", instead: "existing-unit: postgresql@17-main  # or add `wrapper: true`")
+    why:
+      "The service would count as running after its daemon has failed, its settings would not reach the daemon, and `logs` would be empty.",
+    example: "existing-unit: postgresql",
+    instead: "existing-unit: postgresql@17-main  # or add `wrapper: true`")
 
   /// The major version of PostgreSQL that each release ships.
   private static let postgreSQLVersions: [String: Int] = [
@@ -16,7 +18,14 @@ enum WrapperUnitCheck {
   ]
 
   static func report(on template: ServiceTemplate, of node: Node) -> Report {
-    guard let unit = template.fixed.existingUnit, node.target.hasApt, !template.tree[ServiceKeys.isWrapper].value,
+    let isWrapper = template.tree[ServiceKeys.isWrapper]
+    if isWrapper.value, template.fixed.existingUnit == nil {
+      return Report(
+        Diagnostic(
+          ProfileRules.contradiction, "wrapper is set without existing-unit", at: isWrapper.span,
+          help: "remove `wrapper`, or name the unit with `existing-unit`"))
+    }
+    guard let unit = template.fixed.existingUnit, node.target.hasApt, !isWrapper.value,
       let real = realUnit(behind: unit.value, in: KnownSystem.of(node.target.system.value)?.apt?.suite ?? ""),
       !bringsOwnFile(for: unit.value, in: template)
     else { return Report() }

@@ -46,7 +46,7 @@ enum FleetKeys {
     "repositories", type: .map(key: Grammar.name, value: .object(RepositoryKeys.schema)),
     summary: "Sources of packages for apt, by name.",
     effect: .apt(instead: "remove it; NixOS takes packages from `inputs`"),
-    example: "{own: {url: \"https://apt.my.example/debian\", suite: bookworm, key: keys/apt.asc}}")
+    example: "{own: {url: \"https://apt.my.example/debian\", suite: trixie, key: keys/apt.asc}}")
 
   static let authorities: Field = .init(
     "authorities", type: .map(key: Grammar.name, value: .object(AuthorityKeys.schema)),

@@ -7,7 +7,7 @@ enum RepositoryKeys {
 
   static let suite: Key<String> = .init(
     "suite", type: word, isRequired: true,
-    summary: "Its suite; for a flat repository, a path that ends with a slash.", example: "bookworm")
+    summary: "Its suite; for a flat repository, a path that ends with a slash.", example: "trixie")
 
   static let components: ListKey<String> = .init(
     "components", of: word, minimum: 1, summary: "Its components.",

@@ -5,7 +5,8 @@ enum PersonKeys {
   static let schema: ObjectSchema = .init("a user", keys: [keys, groups, uid])
 
   static let keys: ListKey<String> = .init(
-    "keys", of: AccessKeys.publicKey, minimum: 1, isRequired: true, summary: "SSH public keys of this person.",
+    "keys", of: AccessKeys.publicKey, minimum: 1, isRequired: true,
+    summary: "SSH public keys of this person.",
     example: "[ssh-ed25519 \(Admin.exampleKey) editor@example]")
 
   static let groups: ListKey<AccountName> = .init(

@@ -20,7 +20,8 @@ enum ReferenceKeys {
     ObjectSchema("a `key` reference", keys: [key, asPath]),
     ObjectSchema("a reference", keys: [authority]),
     ObjectSchema("a `leader` reference", keys: [leader, leaderPort, leaderFormat]),
-    ObjectSchema("an `each` reference", keys: [each, role, site, except, include, over, eachPort, eachFormat, join]),
+    ObjectSchema(
+      "an `each` reference", keys: [each, role, site, except, include, over, eachPort, eachFormat, join]),
   ]
 
   /// The name of each variant's leading key.

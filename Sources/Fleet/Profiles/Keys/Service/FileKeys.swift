@@ -6,7 +6,8 @@ enum FileKeys {
   static let schema: ObjectSchema = .init(
     "a file",
     keys: [
-      path, mode, owner, group, toml, json, yaml, env, text, source, url, sha256, builtin, directory, link, absent, build,
+      path, mode, owner, group, toml, json, yaml, env, text, source, url, sha256, builtin, directory, link,
+      absent, build,
       exclude, publicFiles, fill, keep, restart, afterChange, readOnNixOS,
     ])
 
@@ -118,7 +119,8 @@ enum FileKeys {
 
   static let afterChange: Field = .init(
     "after-change", type: .list(.argument, minimum: 1),
-    summary: "Command that runs as root when a node gets the file or it changes, before services start or reload.",
+    summary:
+      "Command that runs as root when a node gets the file or it changes, before services start or reload.",
     effect: .outputs([.bundle]), example: "[/usr/sbin/postmap, /etc/postfix/transport]")
 
   static let readOnNixOS: DefaultedKey<Bool> = .init(

@@ -27,7 +27,8 @@ enum PortKeys {
 
   /// The key of an item of `from` that is a mapping.
   static let each: Key<Name> = .init(
-    "each", type: Grammar.name, isRequired: true, summary: "Service whose nodes may connect.", example: "store")
+    "each", type: Grammar.name, isRequired: true, summary: "Service whose nodes may connect.",
+    example: "store")
 
   private static let nodesSchema: ObjectSchema = .init("the nodes of a service", keys: [each])
 

@@ -30,7 +30,8 @@ enum ProgramKeys {
 
   static let exclude: ListKey<String> = .init(
     "exclude", of: Grammar.innerPath,
-    summary: "Files and directories of the source, of the output of `build` or of an archive that nodes do not get.",
+    summary:
+      "Files and directories of the source, of the output of `build` or of an archive that nodes do not get.",
     effect: .outputs([.bundle, .nixos]), example: "[tests, docs]")
 
   static let publicFiles: ListKey<String> = .init(
@@ -56,7 +57,8 @@ enum ProgramKeys {
 
   static let sha256: Key<SHA256Digest> = .init(
     "sha256", type: Grammar.digest,
-    summary: "SHA-256 digest of the payload or the download. For a directory, `check` prints the digest of all its files.",
+    summary:
+      "SHA-256 digest of the payload or the download. For a directory, `check` prints the digest of all its files.",
     example: "22b91f68c498f379df16f4440cf583d81d9898744e206c70a7c72366a1ef2613")
 
   static let path: Key<TargetPath> = .init(
@@ -67,7 +69,8 @@ enum ProgramKeys {
   static let executable: Key<String> = .init(
     "executable", type: Grammar.executable,
     summary: "File name of the executable, or its path in the directory of the source or payload.",
-    defaultDescription: "the file name of the source, output, payload or download; the service name for an archive and without these",
+    defaultDescription:
+      "the file name of the source, output, payload or download; the service name for an archive and without these",
     example: "store-server")
 
   /// A URL has no account, because profiles are committed and the URL appears in messages.
@@ -75,11 +78,14 @@ enum ProgramKeys {
     "an http or https URL of a file, without a password", pattern: "^https?://[^@/ ]+/[^ ]+$",
     refusal: { text in
       guard text.split(separator: "/").dropFirst().first?.contains("@") == true else { return nil }
-      return ScalarType.Refusal(cause: "has an account in it", help: "remove it, and put the password into ~/.netrc")
+      return ScalarType.Refusal(
+        cause: "has an account in it", help: "remove it, and put the password into ~/.netrc")
     },
     accepts: { text in
       let parts = text.split(separator: "/")
-      return ["http://", "https://"].contains(where: text.hasPrefix) && parts.count > 2 && !parts[1].contains("@")
+      return ["http://", "https://"].contains(where: text.hasPrefix) && parts.count > 2
+        && !parts[1].contains("@")
+        && !text.contains(":///")
         && text.utf8.count <= 2048 && text.utf8.allSatisfy { (33...126).contains($0) }
     })
 

@@ -9,8 +9,10 @@ enum ServiceKeys {
   static let partial: ObjectSchema = .init("a service", keys: overridableKeys)
 
   private static let overridableKeys: [any KeyDeclaration] = [
-    description, documentation, unitName, parameters, existingUnit, isWrapper, container, packages, repositories,
-    replacesPackages, replaces, program, command, start, requires, wants, after, ports, state, hasData, safeToCopy, mayLose,
+    description, documentation, unitName, parameters, existingUnit, isWrapper, container, packages,
+    repositories,
+    replacesPackages, replaces, program, command, start, requires, wants, after, ports, state, hasData,
+    safeToCopy, mayLose,
     writes,
     runtimeDirectory, workingDirectory, user, credentials, environment, environmentFile, sandbox, limits,
     files, validate, tryFirst, reload, health, join, setup, tasks, posture, instances, unit,

@@ -84,8 +84,11 @@ struct IncludedFileReader {
   }
 
   /// Returns an apt repository with its signing key, or `nil` if it has an error.
-  func readRepository(named name: Sourced<Name>, from tree: YAMLNode, record: inout ResolutionRecord) -> Repository? {
-    guard let path = tree[RepositoryKeys.key], let key = readFile(at: path, describedAs: "key", record: &record)
+  func readRepository(named name: Sourced<Name>, from tree: YAMLNode, record: inout ResolutionRecord)
+    -> Repository?
+  {
+    guard let path = tree[RepositoryKeys.key],
+      let key = readFile(at: path, describedAs: "key", record: &record)
     else { return nil }
     let decoded = RepositoryDecoder.decodeRepository(named: name, from: tree, key: key)
     record.report.merge(decoded.report)

@@ -80,7 +80,8 @@ public struct NodeResolution {
     record.report.merge(ReloadCheck.report(on: node))
     if node.target.hasApt {
       let entries = context.profiles.fleet.namedEntries(in: FleetKeys.repositories) + services.repositories
-      node.repositories = RepositoryResolution(node: node, includedFiles: includedFiles).resolve(entries, record: &record)
+      node.repositories = RepositoryResolution(node: node, includedFiles: includedFiles).resolve(
+        entries, record: &record)
     }
     addStateSizes(to: &node)
     let peers = PeerResolution(for: node, entry: entry, references: services.peerReferences, in: context)

@@ -65,6 +65,8 @@ struct NodeServiceResolution {
       context: context, entry: entry, role: clusterRole, service: template.fixed,
       parameters: ParameterResolution.resolve(template, settings: composed.tree).value ?? [:])
     evaluation.isNixOS = composed.isNixOS
+    evaluation.configuresNetwork =
+      composed.isNixOS || composed.tree.contains(NodeKeys.disk) || composed.tree[NodeKeys.networkd].value
     evaluation.peerNetworks = peerNetworks
     evaluation.draft = draft
     return ServiceResolution(

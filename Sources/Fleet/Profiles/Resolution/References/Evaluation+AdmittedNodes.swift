@@ -11,8 +11,11 @@ extension Evaluation {
       for place in context.runners[service.value] ?? [] {
         let caller = context.fleet.roster[Int(place)]
         guard caller.name.value != entry.name.value else { continue }
-        let blocks = sourceAddresses(of: caller, towards: port, at: service.span).map(AddressBlock.init(only:))
-        port.scopes += blocks.filter { known.insert($0).inserted }.map { Sourced(.source($0), service.origin) }
+        let blocks = sourceAddresses(of: caller, towards: port, at: service.span).map(
+          AddressBlock.init(only:))
+        port.scopes += blocks.filter { known.insert($0).inserted }.map {
+          Sourced(.source($0), service.origin)
+        }
       }
     }
     return port
@@ -34,19 +37,23 @@ extension Evaluation {
   }
 
   /// Returns the addresses from which another node connects to a port of this one, and reports that they are unknown.
-  private mutating func sourceAddresses(of caller: NodeEntry, towards port: Port, at span: Span?) -> [IPAddress] {
+  private mutating func sourceAddresses(of caller: NodeEntry, towards port: Port, at span: Span?)
+    -> [IPAddress]
+  {
     let networks = (entry.addresses.map(\.network) + entry.automatic.map(\.network)).filter {
       port.network == nil || $0 == port.network?.value
     }
     let routed = networks.flatMap { context.fleet.networks[$0]?.routed ?? [] }
     let isNear = { [context] (network: Name) in
-      networks.contains(network) || context.fleet.networks[network]?.block.map { routed.contains($0.value) } == true
+      networks.contains(network)
+        || context.fleet.networks[network]?.block.map { routed.contains($0.value) } == true
     }
     let near = caller.addresses.filter { isNear($0.network) }.map(\.address.value)
     let changing = caller.automatic.first { isNear($0.network) }?.network
     let overInternet = caller.addresses.map(\.address.value).filter { !$0.isPrivate }
     let addresses = near.isEmpty ? overInternet : near
-    guard entry.hasFirewall, changing != nil || addresses.isEmpty, !context.incomplete.contains(caller.name.value)
+    guard entry.hasFirewall, changing != nil || addresses.isEmpty,
+      !context.incomplete.contains(caller.name.value)
     else { return addresses }
 
     let name = caller.name.value
@@ -55,8 +62,10 @@ extension Evaluation {
       ?? "it has neither an address in a common network nor a public one"
     add(
       Diagnostic(
-        MeaningRules.unresolvablePeer, "port \(port.name.value) cannot admit \(name), because \(cause)", at: span,
-        help: "give \(name) that address in `addresses`, or replace this entry with the address or prefix that it "
+        MeaningRules.unresolvablePeer, "port \(port.name.value) cannot admit \(name), because \(cause)",
+        at: span,
+        help:
+          "give \(name) that address in `addresses`, or replace this entry with the address or prefix that it "
           + "connects from",
         node: entry.name.value.description))
     return addresses

@@ -5,7 +5,9 @@ extension Evaluation {
   /// Returns the ports of a peer's service to which this node can connect, sorted by name.
   func reachableEndpoints(of service: Name, on peer: NodeEntry) -> [Membership.Endpoint] {
     let ports = (context.ports[service] ?? [:]).merging(peer.portOverrides[service] ?? [:]) { _, own in own }
-    return ports.sorted { $0.key < $1.key }.compactMap { endpoint(for: asSeenFromThisNode($0.value), on: peer) }
+    return ports.sorted { $0.key < $1.key }.compactMap {
+      endpoint(for: asSeenFromThisNode($0.value), on: peer)
+    }
   }
 
   /// Returns the way to a peer's port, or `nil` if the port is closed to this node or its address is unknown.

@@ -29,7 +29,8 @@ extension Evaluation {
     add(
       Diagnostic(
         ProfileRules.unknownReference, "the fleet has no \(kind) named \(name.value)", at: name.span,
-        help: known.isEmpty ? "remove `\(kind)`" : Self.suggestName(for: name.value, among: Array(Set(known)))))
+        help: known.isEmpty ? "remove `\(kind)`" : Self.suggestName(for: name.value, among: Array(Set(known)))
+      ))
     return false
   }
 }

@@ -6,7 +6,9 @@ internal import YAMLSources
 extension Evaluation {
   /// `{each: SERVICE, …}`: the voters of the service's group, or all nodes that run it.
   mutating func iteration(_ node: YAMLNode, service word: String) -> ConfigurationValue? {
-    guard let name = requireService(named: word, at: node[written: ReferenceKeys.each]?.span) else { return nil }
+    guard let name = requireService(named: word, at: node[written: ReferenceKeys.each]?.span) else {
+      return nil
+    }
     guard let form = node[ReferenceKeys.eachFormat], let portNode = node[written: ReferenceKeys.eachPort],
       let portName = portNode.value(as: ReferenceKeys.eachPort.grammar)
     else { return nil }
@@ -163,9 +165,12 @@ extension Evaluation {
         return nil
       }
     }
-    // A VPN brings its own name servers, and a public name is resolved by those of this node's networks.
+    // A VPN, DHCP and a host that configures its own network bring their own name servers. A public name is resolved
+    // by those of this node's networks.
+    let hasOwnServers =
+      !configuresNetwork || entry.automatic.contains { $0.network == common.network.name.value }
     if needsName, common.network.names.value == .dns, common.network.dns.isEmpty, common.network.isManaged,
-      shared != nil
+      shared != nil, !hasOwnServers
     {
       reportUnreachable(
         """
@@ -173,7 +178,8 @@ extension Evaluation {
         for names but has no DNS servers
         """,
         at: form.span ?? portNode.span,
-        help: "set `names: hosts-file`, or add DNS servers to the network")
+        help: (common.address == nil ? "" : "set `names: hosts-file`, or ") + "add DNS servers to the network"
+      )
       return nil
     }
     return words

@@ -127,7 +127,9 @@ extension Evaluation {
   private mutating func findFilePath(named name: Sourced<String>) -> String? {
     if name.value == "environment", let file = service.environmentFile { return file.path.value.description }
     let entries = service.fileEntries
-    if let entry = entries.first(where: { $0.name.description == name.value }) { return entry.path.value.description }
+    if let entry = entries.first(where: { $0.name.description == name.value }) {
+      return entry.path.value.description
+    }
     let known = entries.map(\.name.description)
     reportUnknown("file", named: name, known: known, declaredUnder: ServiceKeys.files)
     return nil

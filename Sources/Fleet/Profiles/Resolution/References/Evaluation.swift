@@ -34,6 +34,8 @@ struct Evaluation {
   @Indirect var draft: Node? = nil
   /// Whether the node runs NixOS.
   var isNixOS: Bool = false
+  /// Whether imagegen writes the node's network configuration, and with it the name servers.
+  var configuresNetwork: Bool = true
   /// The secrets in the file that is being evaluated; `nil` anywhere else.
   var fileSecrets: [ConfigurationFile.Secret]?
   private(set) var report: Report = .init()

@@ -67,8 +67,10 @@ enum FileResolution {
       files[index].content = FileFilling.fill(content, of: node, &evaluation)
       files[index].secrets = evaluation.fileSecrets ?? []
       evaluation.fileSecrets = nil
-      files[index].afterChange = CommandResolution.resolveCommandLine(of: FileKeys.afterChange, in: node, using: &evaluation)
-        .map(\.value)
+      files[index].afterChange = CommandResolution.resolveCommandLine(
+        of: FileKeys.afterChange, in: node, using: &evaluation
+      )
+      .map(\.value)
       files[index].keep = node[FileKeys.keep]
       files[index].isReadOnNixOS = node[FileKeys.readOnNixOS].value
       files[index].restarts = resolveRestart(of: node, in: template.tree, using: &evaluation)
@@ -79,7 +81,9 @@ enum FileResolution {
   }
 
   /// Returns the `restart` of an entry of `files`, and reports it in a service without `reload`.
-  static func resolveRestart(of entry: YAMLNode, in service: YAMLNode, using evaluation: inout Evaluation) -> Bool {
+  static func resolveRestart(of entry: YAMLNode, in service: YAMLNode, using evaluation: inout Evaluation)
+    -> Bool
+  {
     let restart = entry[FileKeys.restart]
     if restart.value, !service.contains(ServiceKeys.reload) {
       evaluation.add(
@@ -118,7 +122,9 @@ enum FileResolution {
     _ file: ConfigurationFile, using evaluation: inout Evaluation
   ) -> ConfigurationFile {
     var file = file
-    if file.mode.span == nil { file.mode.value = FileMode(file.mode.value.bits & (file.group == nil ? 0o700 : 0o750)) }
+    if file.mode.span == nil {
+      file.mode.value = FileMode(file.mode.value.bits & (file.group == nil ? 0o700 : 0o750))
+    }
     if case .account(let user) = evaluation.service.identity {
       if file.owner.span == nil { file.owner = user }
     } else if evaluation.service.isGenerated {
@@ -148,7 +154,8 @@ enum FileResolution {
           ProfileRules.exclusiveKeys,
           "file \(name) needs exactly one of: \(contentKeys.joined(separator: ", "))",
           at: node.span, related: entries.map { Label("\($0.key) is here", at: $0.keySpan) },
-          help: entries.isEmpty ? "add one of them, or `url`, `directory: true`, `link` or `absent: true`" : "keep one of them"))
+          help: entries.isEmpty
+            ? "add one of them, or `url`, `directory: true`, `link` or `absent: true`" : "keep one of them"))
       return nil
     }
     switch entry.key {

@@ -26,7 +26,9 @@ enum PathEntryResolution {
   }
 
   /// Returns whether all keys of an entry have a meaning for its kind, and reports the others.
-  private static func hasOnlyFittingKeys(_ node: YAMLNode, beside key: String, using evaluation: inout Evaluation)
+  private static func hasOnlyFittingKeys(
+    _ node: YAMLNode, beside key: String, using evaluation: inout Evaluation
+  )
     -> Bool
   {
     let settings =
@@ -39,7 +41,8 @@ enum PathEntryResolution {
       evaluation.add(
         Diagnostic(
           ProfileRules.exclusiveKeys, "\(other.key) and \(key) cannot be combined", at: other.keySpan,
-          help: "remove one of the two"))
+          related: node.entries.filter { $0.key == key }.map { Label("\(key) is here", at: $0.keySpan) },
+          help: "remove one of the two; an override removes a key with `\(other.key): null`"))
     }
     return others.isEmpty
   }
@@ -58,7 +61,8 @@ enum PathEntryResolution {
     guard path != .root, path.description.utf8.allSatisfy({ (33...126).contains($0) }) else {
       evaluation.add(
         Diagnostic(
-          ProfileRules.invalidValue, "\(path) cannot be the path of an entry with `\(kindKey)`", at: written.span,
+          ProfileRules.invalidValue, "\(path) cannot be the path of an entry with `\(kindKey)`",
+          at: written.span,
           help: "choose a path below /, in ASCII and without spaces"))
       return nil
     }
@@ -69,7 +73,9 @@ enum PathEntryResolution {
     -> PathEntry.Kind?
   {
     if kindKey == FileKeys.absent.name { return .absent }
-    if let link = node[written: FileKeys.link] { return evaluation.evaluateText(link).map { .link($0.value) } }
+    if let link = node[written: FileKeys.link] {
+      return evaluation.evaluateText(link).map { .link($0.value) }
+    }
     return .directory(
       DirectoryRights(
         owner: node.explicitValue(of: FileKeys.owner)?.value, group: node[FileKeys.group]?.value,

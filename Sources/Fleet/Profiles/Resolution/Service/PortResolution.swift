@@ -76,7 +76,9 @@ enum PortResolution {
   }
 
   /// Returns an item of `from`, and reports a service that does not exist.
-  private static func resolveScope(_ item: YAMLNode, using evaluation: inout Evaluation) -> Sourced<Port.Scope>? {
+  private static func resolveScope(_ item: YAMLNode, using evaluation: inout Evaluation) -> Sourced<
+    Port.Scope
+  >? {
     guard let service = item[PortKeys.each] else { return item.value(as: Grammar.portScope) }
     _ = evaluation.requireService(named: service.value.description, at: service.span)
     return service.map { .nodes(of: $0) }

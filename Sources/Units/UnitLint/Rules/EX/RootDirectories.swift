@@ -39,7 +39,9 @@ enum RootDirectories {
             twice, "systemd looks for '\(command.program)' inside \(folder)", at: setting,
             help: "write \(command.program.dropFirst(folder.utf8.count))"))
       }
-      if let index = item.unit.index(of: .workingDirectory), item.unit.settings[index].value.isAtOrBelow(folder) {
+      if let index = item.unit.index(of: .workingDirectory),
+        item.unit.settings[index].value.isAtOrBelow(folder)
+      {
         report.add(
           item.finding(
             twice, "systemd looks for '\(item.unit.settings[index].value)' inside \(folder)", at: index,

@@ -80,7 +80,8 @@ enum FilePermissions {
       guard isRoot, !item.unit.has(.rootDirectory), !item.unit.has(.rootImage), !item.unit.name.isTemplate
       else { return }
       let hasOwnTmp = item.owner.isOn(.privateTmp) && !item.isPrivileged
-      let isShared = (["/dev/shm"] + (hasOwnTmp ? [] : ["/tmp", "/var/tmp"])).contains(where: program.isAtOrBelow)
+      let isShared = (["/dev/shm"] + (hasOwnTmp ? [] : ["/tmp", "/var/tmp"])).contains(
+        where: program.isAtOrBelow)
       guard isShared || program.isAtOrBelow("/home") else { return }
       // A user's unit may well run a program in that user's home directory.
       let isOfSystem = item.owner.isOfSystemManager

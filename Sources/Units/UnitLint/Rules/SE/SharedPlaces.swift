@@ -61,7 +61,9 @@ enum SharedPlaces {
     socket,
     .settings(of: [.listenStream, .listenDatagram, .listenSequentialPacket, .listenFIFO]) { item, report in
       let path = item.setting.value
-      guard path.isAtOrBelow("/tmp") || path.isAtOrBelow("/var/tmp"), !path.hasPrefix("/tmp/.") else { return }
+      guard path.isAtOrBelow("/tmp") || path.isAtOrBelow("/var/tmp"), !path.hasPrefix("/tmp/.") else {
+        return
+      }
       // The boot creates it before anybody can log in.
       if !item.context.isUser, item.owner.lists("sockets.target", in: .wantedBy) { return }
       report.add(item.atValue(socket, "another user can create this name first", help: "move it to /run"))

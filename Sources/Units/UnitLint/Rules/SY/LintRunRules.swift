@@ -34,7 +34,8 @@ public enum LintRunRules {
 
   public static let nothingRead: Rule = Rule(
     "SY099", "nothing-read",
-    finds: "A run of lint that has read none of the units that it was asked for, or cannot read their fstab or crypttab.",
+    finds:
+      "A run of lint that has read none of the units that it was asked for, or cannot read their fstab or crypttab.",
     why: "A CI job would pass without having checked anything.",
     example: "imagegen lint --all  # every fleet has its own flake", instead: "imagegen lint result")
 }

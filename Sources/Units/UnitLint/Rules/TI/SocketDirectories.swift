@@ -32,7 +32,9 @@ enum SocketDirectories {
         for index in keys.flatMap({ item.unit.indices(of: $0) }) {
           let path: String = item.unit.settings[index].value
           let directory = service.words(.runtimeDirectory).first { directory in
-            ["/run/", "/var/run/", "%t/"].contains { path.isAtOrBelow($0 + directory.word.prefix { $0 != ":" }) }
+            ["/run/", "/var/run/", "%t/"].contains {
+              path.isAtOrBelow($0 + directory.word.prefix { $0 != ":" })
+            }
           }
           guard let directory else { continue }
           report.add(
