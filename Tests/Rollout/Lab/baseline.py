@@ -1,9 +1,15 @@
 """A closed firewall, people, directories, links, absent files and the time zone, on hosts that had things of their own."""
 
+import base64
+import functools
+import hashlib
+import http.server
 import json
 import re
 import socket
 import subprocess
+import threading
+import urllib.request
 from typing import ClassVar
 
 from firewall import LISTENER
@@ -120,6 +126,43 @@ class Firewall(BaselineCase):
         self.write(self.services, {"node01": ["exporter"]}, firewall="closed")
         self.deploy()
         self.assertEqual(self.reachable("node02"), [22, 80])
+
+
+class Monitoring(BaselineCase):
+    nodes, offered = ADDRESSES, (*BaselineCase.offered, "prometheus", "prometheus-alertmanager", "prometheus-node-exporter")
+
+    def serve_exporter(self):
+        """Returns the `url` and `sha256` of Debian's exporter, in an archive on a local web server."""
+        served = self.lab.directory / "served"
+        served.mkdir()
+        archive = served / "exporter-1.0.tar.gz"
+        archive.write_bytes(base64.b64decode(self.on("""cd $(mktemp -d); apt-get -qq update >&2; apt-get -qq download prometheus-node-exporter >&2
+            dpkg-deb -x *.deb .; tar -cz -C usr bin/prometheus-node-exporter | base64""", "node03")))
+        server = http.server.HTTPServer(("127.0.0.1", 0), functools.partial(http.server.SimpleHTTPRequestHandler, directory=served))
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.shutdown)
+        return {"url": f"http://127.0.0.1:{server.server_port}/{archive.name}", "sha256": hashlib.sha256(archive.read_bytes()).hexdigest()}
+
+    def test_prometheus_reaches_a_downloaded_exporter_and_strangers_only_its_page(self):
+        targets = {"each": "exporter", "port": "metrics", "as": "{address}:{port}"}
+        settings = {"global": {"scrape_interval": "1s"}, "scrape_configs": [{"job_name": "node", "static_configs": [{"targets": targets}]}]}
+        self.write({
+            "exporter": {"program": {"main": self.serve_exporter() | {"executable": "prometheus-node-exporter"}}, "command": [{"program": "main"}],
+                         "ports": {"metrics": {"tcp": 9100, "from": [{"each": "prometheus"}]}}, "health": {"ready": {"tcp": "metrics"}}},
+            "prometheus": {"packages": ["prometheus"], "existing-unit": "prometheus", "ports": {"web": {"tcp": 9090, "from": ["clients"]}},
+                           "files": {"config": {"path": "/etc/prometheus/prometheus.yml", "yaml": settings}}, "health": {"ready": {"tcp": "web"}}},
+            "alerts": {"packages": ["prometheus-alertmanager"], "existing-unit": "prometheus-alertmanager",
+                       "ports": {"api": {"tcp": 9093, "from": ["local"]}}, "health": {"ready": {"tcp": "api"}}},
+        }, {"node01": ["exporter"], "node02": ["prometheus", "alerts"]}, firewall="closed")
+        self.deploy()
+        self.assertIn(":9094", self.on("ss -Hltn", "node02"))
+        opened = [(node, port) for node in ("node01", "node02") for port in (9090, 9093, 9094, 9100)
+                  if works(lambda node=node, port=port: socket.create_connection((ADDRESSES[node], port), 0.5).close())]
+        self.assertEqual(opened, [("node02", 9090)])
+        query = f"http://{ADDRESSES['node02']}:9090/api/v1/query?query=up"
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        eventually(lambda: [row["value"][1] for row in json.load(opener.open(query))["data"]["result"]] == ["1"])
+        self.assertEqual(self.on(f"timeout 1 bash -c '</dev/tcp/{ADDRESSES['node01']}/9100' || echo closed", "node03"), "closed")
 
 
 class People(BaselineCase):

@@ -62,8 +62,8 @@ KEYS = {
     "unit.Service": ({"OOMScoreAdjust": 123}, "OOMScoreAdjust=123"),
     "unit.Install": ({"Alias": "alias-NAME.service"}, None),
 }
-# The first two name the service and its form. The others have labs of their own, as they need an image or a server.
-OTHER_KEYS = {"service", "existing-unit", "container", "try-first", "join", "setup"}
+# The first three name the service and its form. The others have labs of their own, as they need an image or a server.
+OTHER_KEYS = {"service", "existing-unit", "wrapper", "repositories", "container", "try-first", "join", "setup"}
 
 
 def service_with(key, form, name, port):

@@ -43,15 +43,20 @@ struct LoginChange {
           "put the lines `Match User *` and `AuthorizedKeysFile \(files)` into /etc/ssh/sshd_config.d/00-central.conf"
       )
     }
-    let result = tree.calls.run(
-      ["id", "-Gn", "--", user], input: [], outputLimit: 1 << 16, milliseconds: 30_000)
-    guard result.status == 0 else { throw InstallerError(.rolledBack, "`id -Gn \(user)` finds no groups") }
-    let groups = String(decoding: result.output.dropLast(), as: UTF8.self).fields(separatedBy: ASCII.space)
+    guard settings.restrictsAccounts else { return }
+    let groups = try groups(of: user)
     if let setting = settings.setting(refusing: user, in: groups) {
       throw Self.refusal(
         "\(setting) of sshd would keep \(user) out",
         help: "change it so that it admits \(user), whose groups are \(groups.joined(separator: ", "))")
     }
+  }
+
+  private func groups(of user: String) throws(InstallerError) -> [String] {
+    let result = tree.calls.run(
+      ["id", "-Gn", "--", user], input: [], outputLimit: 1 << 16, milliseconds: 30_000)
+    guard result.status == 0 else { throw Self.refusal("`id -Gn \(user)` fails", help: "create the account") }
+    return String(decoding: result.output.dropLast(), as: UTF8.self).fields(separatedBy: ASCII.space)
   }
 
   /// Returns an error with its help in the message, which is all that a rollout shows of a failed switch.

@@ -23,6 +23,11 @@ struct SSHSettings {
   /// The files with keys. They can contain `%u` for the user, and are otherwise relative to the home directory.
   var keyFiles: [String] { (values["authorizedkeysfile"] ?? []).map { $0.removingPrefix("%h/") ?? $0 } }
 
+  /// Whether only some users or groups may log in.
+  var restrictsAccounts: Bool {
+    ["allowusers", "allowgroups", "denyusers", "denygroups"].contains { values[$0] != nil }
+  }
+
   /// Returns the setting that keeps a user out from every address, or `nil` if none does.
   func setting(refusing user: String, in groups: [String]) -> String? {
     let hasMatch = { (patterns: [String], names: [String]) -> Bool in
