@@ -69,7 +69,9 @@ let smaller = [
 ]
 
 let moduleAliases: [String] = installerModules.flatMap { ["-module-alias", "\($0)=Own\($0)"] }
-let sizeFlags: [String] = ["-Osize"] + smaller.flatMap { ["-Xllvm", $0] }
+/// With one object file for the whole module, the optimiser finds repeated code across source files.
+let sizeFlags: [String] =
+  ["-Osize", "-Xfrontend", "-enable-single-module-llvm-emission"] + smaller.flatMap { ["-Xllvm", $0] }
 let optimiserFlags: [String] = variant == .unoptimisedInstaller ? ["-Onone"] : sizeFlags
 let installerFlags: [SwiftSetting] = [
   .unsafeFlags(["-suppress-warnings"] + moduleAliases),
