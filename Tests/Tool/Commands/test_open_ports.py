@@ -75,7 +75,7 @@ ports: {{http: {{tcp: 8000, {port}}}}}
         self.assertEqual(self.reach("shop/node02", 9100), OPEN)
         self.assertRegex(self.type("cat out/shop/index.html"), r"(?s)Nodes without a firewall.*<td[^>]*>node02</td>")
 
-    def test_the_firewall_of_a_starter_closes_only_its_private_ports(self):
+    def test_the_firewall_of_a_starter_closes_its_private_and_all_undeclared_ports(self):
         self.type("""mkdir .ssh app; ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519
                      cd app; git init -q; git config user.name operator; git config user.email operator@my.example
                      echo '#!/bin/sh' >serve; chmod +x serve; git add serve; git commit -qm Start""")
@@ -86,4 +86,5 @@ ports: {{http: {{tcp: 8000, {port}}}}}
                 self.assertNotRegex(output, "FL114|PR147")
                 rules = self.type("cat app/out/shop/*/files/etc/imagegen/firewall.nft")
                 self.assertIn("policy accept", rules)
-                self.assertEqual(set(re.findall(r"(\S.*) drop", rules)), closed)
+                self.assertEqual(set(re.findall(r"(\S.*) drop", rules)), closed | {"meta l4proto { tcp, udp }"})
+                self.assertIn("tcp dport { 22 } accept", rules)
