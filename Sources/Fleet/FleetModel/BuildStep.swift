@@ -86,9 +86,10 @@ public struct BuildStep: Sendable {
 extension Node {
   /// A step whose output it lacks.
   public var unbuiltStep: BuildStep? {
-    services.flatMap(\.programs).filter { $0.payload == nil }.compactMap(\.build).first
-      ?? services.flatMap(\.directories).filter { $0.content == nil }.compactMap(\.build).first
-      ?? (target.isNixOS ? nil : services.flatMap(\.downloads).first { $0.content == nil }?.step)
+    var steps: [BuildStep] = services.flatMap(\.programs).filter { $0.payload == nil }.compactMap(\.build)
+    steps += services.flatMap(\.directories).filter { $0.content == nil }.compactMap(\.build)
+    if !target.isNixOS { steps += services.flatMap(\.downloads).filter { $0.content == nil }.map(\.step) }
+    return steps.first
   }
 
   /// Whether one of its outputs has the results of its build steps in it.

@@ -14,9 +14,12 @@ enum PathEntryCheck {
     let entries = [node.timeZoneLink].compactMap(\.self) + node.services.flatMap(\.pathEntries)
     var report = Report()
     guard !entries.isEmpty else { return report }
-    let contents = node.services.flatMap { service in
-      service.files.map(\.path) + service.directories.map(\.path) + service.downloads.map(\.path)
-        + service.programs.map(\.path)
+    var contents: [Sourced<TargetPath>] = []
+    for service in node.services {
+      contents += service.files.map(\.path)
+      contents += service.directories.map(\.path)
+      contents += service.downloads.map(\.path)
+      contents += service.programs.map(\.path)
     }
     for (index, entry) in entries.enumerated() {
       let earlier = entries[..<index].first { $0.path.value == entry.path.value && $0.kind != entry.kind }

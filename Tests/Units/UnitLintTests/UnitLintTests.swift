@@ -9,7 +9,7 @@ import UnitGraphs
   @Test func `a comment above suppresses, one in vain is a note`() {
     let text =
       "[Unit]\n# imagegen: ignore[GR024] the network is static\nAfter=network-online.target\n"
-      + "[Service]\nExecStart=/bin/true\nRestart=always\nRestartSec=2s\n[Install]\nWantedBy=multi-user.target"
+      + "[Service]\nExecStart=/bin/true\nRestart=always\nRestartSec=60s\n[Install]\nWantedBy=multi-user.target"
     #expect(LintHarness.codes(text).isEmpty)
     let vain = text.replacing("GR024", with: "GR024,SY001")
     #expect(LintHarness.codes(vain) == ["SY090"])
