@@ -83,7 +83,7 @@ class Game:
         self.archive = ""  # the last backup, in Base64
         self.saved: dict[str, set[int]] = {}  # the records that it has to have, by shelf
         self.before: dict[str, Facts] = {}
-        self.keys = {user: self.lab.directory / user for user in ("ada", "grace")}
+        self.keys = {user: self.lab.directory / user for user in ("ada", "grace", "editor")}
         for key in self.keys.values():
             self.lab.run(f"ssh-keygen -q -t ed25519 -N '' -C {key.name} -f {key}")
         self.public = {user: key.with_suffix(".pub").read_text().strip() for user, key in self.keys.items()}
@@ -256,13 +256,13 @@ class Game:
         return "--restore" if restores else "--start-empty"
 
     def try_deploy(self, way: str = "empty") -> tuple[int, dict[str, Any]]:
-        """The operator agrees when imagegen asks to replace the host's files, or edited ones, or to do without a twin for a new user."""
+        """The operator agrees when imagegen asks to replace files, to close a listener's port, or to do without a twin for a new user."""
         options: set[str] = set()
         followed: set[str] = set()
         while True:
             status, answer = self.ask(f"deploy {FLEET} --yes {self.pins} {' '.join(sorted(options))}")
             said = json.dumps(answer.get("diagnostics"))
-            offered = {*re.findall(r"--skip ND04[01]", said), *["--skip RO106"] * ("changes the user of the service" in said)}
+            offered = {*re.findall(r"--skip ND0(?:4[01]|68)", said), *["--skip RO106"] * ("changes the user of the service" in said)}
             # Every host comes with a ledger of its own, which the operator keeps.
             if set(re.findall(r"ND066: ([^:]+):", said)) == {"/var/lib/ledger"}:
                 offered.add("--skip ND066")
@@ -385,7 +385,7 @@ class Game:
         self.note(f"a release whose {'power is cut' if power else 'deploy is killed'} {delay} s after '{moment}': {wish.since(self.wish)}")
         self.wish = wish
         self.write(wish)
-        run = self.lab.start(f"exec imagegen deploy {FLEET} --yes --skip ND040 --start-empty --confirm-within 15s").until(moment)
+        run = self.lab.start(f"exec imagegen deploy {FLEET} --yes --skip ND040 --skip ND068 --start-empty --confirm-within 15s").until(moment)
         self.records.given_up |= set(self.records.shelves)
         time.sleep(delay)
         with contextlib.suppress(ProcessLookupError):

@@ -50,6 +50,18 @@ class Hands(GameCase):
         self.assertFalse(game.breaches, game.report())
 
 
+class WholeHost(GameCase):
+    def test_the_laws_hold_for_the_firewall_a_user_paths_and_the_time_zone(self):
+        game = self.game()
+        game.release(Wish.plain(firewall="closed", zone="Asia/Tokyo", issue="absent", shared="2775", editor=("games",)))
+        game.bad_release(game.wish.but(zone=None, issue="link", shared=None, editor=()), "crash")
+        game.release(game.wish.but(firewall=True, zone=None, issue="link", shared="0700", editor=()))
+        game.go_back()
+        game.release(game.wish.but(firewall="closed", zone="Europe/Berlin", issue=None, ledger="unit"))
+        game.finish()
+        self.assertFalse(game.breaches, game.report())
+
+
 class SecondYear(GameCase):
     """Each move that concerns data, in an order that random games seldom draw."""
 

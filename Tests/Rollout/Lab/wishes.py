@@ -53,7 +53,11 @@ CHOICES: dict[str, tuple[Any, ...]] = {
     "packages": ((), ("jq",), ("tree", "bc")),
     "somaxconn": (None, 1024, 2048),
     "fin-timeout": (None, 20, 30),
-    "firewall": (False, True),
+    "firewall": (False, True, "closed"),
+    "zone": (None, "Asia/Tokyo", "Europe/Berlin"),
+    "issue": (None, "absent", "link"),  # what becomes of the host's /etc/issue
+    "shared": (None, "2775", "0700"),  # the mode of a directory
+    "editor": (None, (), ("games",)),  # the groups of a user without sudo
     "names": ("hosts-file", "dns"),
     "admins": ((), ("grace",), ("ada", "grace")),
     "writer": (None, "writer", "clerk"),  # the diary's user
@@ -189,6 +193,10 @@ class Wish:
     def services(self) -> dict[str, dict[str, Any]]:
         ready = {"ready": {"tcp": "main"}, "steady": "0s"}
         found: dict[str, dict[str, Any]] = {"note": {"files": {"note": {"path": "/etc/note", "text": "managed"}}}}
+        if self["issue"]:
+            found["note"]["files"]["issue"] = {"path": "/etc/issue"} | ({"link": "note"} if self["issue"] == "link" else {"absent": True})
+        if self["shared"]:
+            found["note"]["files"]["shared"] = {"path": "/srv/shared", "directory": True, "group": "games", "mode": self["shared"]}
         if self["app"]:
             found["app"] = self.app()
         if self["site"]:
@@ -208,6 +216,8 @@ class Wish:
                 ports["former"] = {"tcp": 9001, "from": ["peers"]}
             if "state" in self["ledger"]:
                 found["ledger"] |= {"state": {"data": "1MiB"}} | ({"user": "ledger"} if self["ledger"] == "owned state" else {})
+            elif self["backup"]:
+                found["ledger"]["has-data"] = False
         if self["cache"] == "package":
             found["note"]["packages"] = ["memcached"]
         elif self["cache"]:
@@ -231,10 +241,15 @@ class Wish:
                 "services": [*services, *[self["diary"]] * self.has_diary(node)]}))
         if self["diary"]:
             services[self["diary"]] = self.diary()
-        defaults = {"target": {"distribution": "debian", "version": DEBIAN}, "firewall": self["firewall"],
-                    "packages": [*self["packages"], *["no-such-package"] * (self.flaw == "package")], "first-boot": {"enable": False},
-                    "sysctl": self.settings | ({"net.ipv4.tcp_syn_retries": 1000} if self.flaw == "sysctl" else {}),
-                    "access": {"admins": {name: [keys[name]] for name in self["admins"]}}}
+        defaults: dict[str, Any] = {
+            "target": {"distribution": "debian", "version": DEBIAN}, "firewall": self["firewall"],
+            "packages": [*self["packages"], *["no-such-package"] * (self.flaw == "package")], "first-boot": {"enable": False},
+            "sysctl": self.settings | ({"net.ipv4.tcp_syn_retries": 1000} if self.flaw == "sysctl" else {}),
+            "access": {"admins": {name: [keys[name]] for name in self["admins"]}}}
+        if self["zone"]:
+            defaults["time-zone"] = self["zone"]
+        if self["editor"] is not None:
+            defaults["access"]["users"] = {"editor": {"keys": [keys["editor"]], "groups": list(self["editor"])}}
         (directory / "fleet.yaml").write_text(json.dumps({
             "fleet": {"schema": 1, "name": directory.name, "imagegen": "0.6.0"},
             "networks": {"lan": {"cidr": "10.77.0.0/24", "names": self["names"]}},
@@ -273,6 +288,9 @@ class Wish:
             for who in CALLERS["clients"]:
                 facts[f"port {port} for a {who}"] = True if answer and (not self["firewall"] or who in CALLERS[callers]) else None
 
+        if self["firewall"] == "closed":
+            undeclared = ("port 80 ", *(() if self["ledger"] else ("port 900",)))
+            facts |= dict.fromkeys(name for name in facts if name.startswith(undeclared))
         for port in CHOICES["port"]:
             serves(port, "local", None)
         facts |= {f"unit {name}.service": None for name in CHOICES["app"] if name}
@@ -313,4 +331,10 @@ class Wish:
         facts |= {"login grace": None} | {f"login {name}": "as root" for name in self["admins"]}
         if self["names"] == "hosts-file" and f"name {node}" not in before:
             facts[f"name {node}"] = address
+        facts["login editor"] = None if self["editor"] is None else "as editor"
+        if self["editor"] is not None:
+            facts["account editor"] = ["/home/editor", "/bin/bash", "*", ["editor", *self["editor"]]]
+        facts["link /etc/localtime"] = f"/usr/share/zoneinfo/{self['zone']}" if self["zone"] else before.get("link /etc/localtime")
+        facts["file /etc/issue"] = {None: before["file /etc/issue"], "absent": None, "link": "managed"}[self["issue"]]
+        facts["rights /srv/shared"] = {None: None, "2775": "drwxrwsr-x root:games", "0700": "drwx------ root:games"}[self["shared"]]
         return facts | {"file /etc/note": "managed"}
