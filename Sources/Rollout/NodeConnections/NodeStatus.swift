@@ -53,8 +53,9 @@ public struct NodeStatus: Hashable, Sendable {
   public private(set) var addedFiles: [String] = []
   /// Why the files could not be compared with it.
   public private(set) var unattested: String?
-  /// Kernel settings of the release that are not in effect.
+  /// The programs that listen on open ports which no service declares.
   public private(set) var undeclaredListeners: [InstallerStatus.Listener] = []
+  /// Kernel settings of the release that are not in effect.
   public private(set) var lostSettings: [InstallerStatus.LostSetting] = []
   /// Whether a run was interrupted.
   public private(set) var isInterrupted = false

@@ -34,7 +34,6 @@ public enum HostRules {
       """,
     example: "apt-mark hold haproxy  # on the node", instead: "apt-mark unhold haproxy")
 
-  /// A `sysctl` that does not hold.
   public static let undeclaredListener: Rule = Rule(
     "RO204", "undeclared-port-open", .warning,
     finds: "A program that listens on a port which no service declares, on a node with `firewall: true`.",
@@ -43,6 +42,7 @@ public enum HostRules {
     example: "firewall: true  # while Alertmanager also listens on port 9094", instead: "firewall: closed",
     ignoreWhen: "A firewall of your own closes the port.")
 
+  /// A `sysctl` that does not hold.
   public static let lostSetting: Rule = Rule(
     "RO124", "kernel-setting-lost", .warning,
     finds:

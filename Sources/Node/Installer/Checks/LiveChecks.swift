@@ -90,7 +90,7 @@ final class LiveChecks: NodeCheck {
 
   /// Returns the lines of a profile that open a listener's port, or give it up.
   private func help(forKeeping listener: InstallerStatus.Listener) -> String {
-    if ["ssh.service", "ssh.socket"].contains(listener.unit) {
+    if [BundleManifest.HostChanges.sshUnit, "ssh.socket"].contains(listener.unit) {
       return "set `access: {port: \(listener.port)}`"
     }
     let isInRelease = manifest.units.contains { $0.startedNames.contains(listener.unit ?? "") }

@@ -70,31 +70,31 @@ struct NodeServices {
       service.programs.filter { words.contains(.program($0.name.value)) }.compactMap(\.nix?.value))
     let reloaded = service.reloadedPaths ?? []
     // The package of a download is unknown until it is fetched, which `review` never does.
-    let digests = service.programs.compactMap(\.build?.download?.digest).filter { _ in !reloading }.map {
-      digest in
-      digest.map { NixExpression.literal($0.description) }
-    }
-    return digests
-      + inputs[service].filter { reloaded.contains($0) == reloading }.flatMap {
-        path -> [Sourced<NixExpression>] in
-        if let package = programs.package(at: path) {
-          return packages.insert(package.attribute).inserted ? [package.expression] : []
-        }
-        if let file = service.downloads.first(where: { $0.path.value == path }) {
-          return [
-            Sourced(.reference("config", "environment", "etc", path.nameInEtc, "source"), file.path.origin)
-          ]
-        }
-        if let entry = service.pathEntries.first(where: { $0.pathInRelease == path }) {
-          return [Sourced(.literal("\(entry.path.value) is \(entry.summary)"), entry.path.origin)]
-        }
-        guard let file = files[path] else { return [] }
-        let source = NixExpression.reference("config", "environment", "etc", file.nameInEtc, "source")
-        let group = file.group.map { ":\($0.value)" } ?? ""
-        let rights =
-          file.isLink ? [] : [NixExpression.literal("\(file.mode.value) \(file.owner.value)\(group)")]
-        return ([source] + rights).map { Sourced($0, file.path.origin) }
+    let digests = reloading ? [] : service.programs.compactMap(\.build?.download?.digest)
+    var triggers = digests.map { digest in digest.map { NixExpression.literal($0.description) } }
+    for path in inputs[service] where reloaded.contains(path) == reloading {
+      if let package = programs.package(at: path) {
+        if packages.insert(package.attribute).inserted { triggers.append(package.expression) }
+      } else {
+        triggers += self.triggers(forEntryAt: path, of: service)
       }
+    }
+    return triggers
+  }
+
+  /// Returns the expressions that change with the entry of a service's `files` at a path.
+  private func triggers(forEntryAt path: TargetPath, of service: Service) -> [Sourced<NixExpression>] {
+    let source = NixExpression.reference("config", "environment", "etc", path.nameInEtc, "source")
+    if let file = service.downloads.first(where: { $0.path.value == path }) {
+      return [Sourced(source, file.path.origin)]
+    }
+    if let entry = service.pathEntries.first(where: { $0.pathInRelease == path }) {
+      return [Sourced(.literal("\(entry.path.value) is \(entry.summary)"), entry.path.origin)]
+    }
+    guard let file = files[path] else { return [] }
+    let group = file.group.map { ":\($0.value)" } ?? ""
+    let rights = file.isLink ? [] : [NixExpression.literal("\(file.mode.value) \(file.owner.value)\(group)")]
+    return ([source] + rights).map { Sourced($0, file.path.origin) }
   }
 
   /// The on-node executable and the cluster's file, as the options of first-boot-automation.nix.

@@ -24,7 +24,7 @@ struct NixOSSystem: NodeSystem {
     "add `\(line)` to `security.sudo.extraConfig` in its NixOS configuration, and switch to that once with nixos-rebuild"
   }
 
-  /// Returns the keys of root and of the administrators, which the node's NixOS configuration has.
+  /// Returns the keys of root, the administrators and the users, which the node's NixOS configuration has.
   func grantedKeys(of node: Node) -> [Sourced<String>] {
     node.access.allKeys + node.access.users.flatMap(\.keys)
   }
